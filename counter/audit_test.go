@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -17,6 +16,7 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -37,7 +37,7 @@ func replace(member string, by int) func(*kgo.Record) bool {
 
 // "counter audit" finds nothing wrong while a correct processor is counting.
 func TestAudit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		s := startAudited(t, nil)
 		defer s.close()
 		const gzip, snappy = 1, 2
@@ -76,7 +76,7 @@ func TestAuditFindsAMistake(t *testing.T) {
 		"a doubled window":             {nil, audit.TooMany},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			underFakeTime(t, func(t *testing.T) {
 				s := startAudited(t, tc.tamper)
 				defer s.close()
 				s.likeInSeveralWindows()
@@ -97,6 +97,7 @@ func TestAuditFindsAMistake(t *testing.T) {
 // Tasks share the partitions of final counts and of dead letters. So one task's open transaction hides what another
 // has committed since, and the audit must not report that as missing.
 func TestAuditBehindAnOpenTransaction(t *testing.T) {
+	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
 	for _, topic := range append(topics.Aggregations[:], topics.Dead) {
 		t.Run(topic, func(t *testing.T) {

@@ -23,6 +23,7 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -169,6 +170,7 @@ func (s pairSite) load() (stop func()) {
 }
 
 func TestAuditOfViewersUnderLoad(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.likeDog()
 		s.works("erase dog --yes") // its like stays in the ingestion topic

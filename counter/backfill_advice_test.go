@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/race"
 )
 
 // backfillSite is a site with a gateway that has a folder.
@@ -25,12 +25,13 @@ type backfillSite struct {
 }
 
 func inBackfillSite(t *testing.T, test func(*backfillSite)) {
+	race.SkipShort(t)
 	inEmptySite(t, func(s *site) { s.withBackfills(test) })
 }
 
 // inSmallBackfillSite is cheap enough for a quick test: its topics have one partition, and it has no viewers.
 func inSmallBackfillSite(t *testing.T, test func(*backfillSite)) {
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)
 		s.set("COUNTER_PANE=1s")
 		s.startKafka()

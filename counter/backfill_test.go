@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"distributed-counter/internal/format/backfill"
@@ -117,7 +116,7 @@ func TestBackfillOfDailyCounts(t *testing.T) {
 }
 
 func TestBackfillWithoutAGateway(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		dir, good := t.TempDir(), writeFile(t, "video,time\ncat,1999-01-01 10:05\n")
 		if status, _, errOut := execute(t, nil, "backfill", "--yes", good, dir); status != exitUnknown {
 			t.Errorf("a folder that no gateway has used: exit status %d: %s", status, errOut)

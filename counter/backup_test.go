@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // ends runs a command once, and checks its exit status.
@@ -89,6 +90,7 @@ func (s pairSite) loseAllData() {
 }
 
 func TestBackupOutlastsLostPairs(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		file := s.losePairs()
 		s.spares(file, file)
@@ -100,6 +102,7 @@ func TestBackupOutlastsLostPairs(t *testing.T) {
 }
 
 func TestBackupOutlastsItsFleet(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		s.likedBy("dog", 2)
@@ -131,6 +134,7 @@ func TestBackupOutlastsItsFleet(t *testing.T) {
 }
 
 func TestBackupOutlastsAGreatDrop(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		shrinkTo := func(n int) {

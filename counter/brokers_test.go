@@ -16,10 +16,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // Each program names what the brokers lack, and works all the same, also after a restart with its stores.
 func TestWeakerBrokers(t *testing.T) {
+	race.SkipSlow(t)
 	for lacks, versions := range map[string]*kversion.Versions{
 		"transaction.version 2":            kversion.V3_9_0(),
 		"the request OffsetForLeaderEpoch": without(kmsg.OffsetForLeaderEpoch),
@@ -87,6 +89,7 @@ func TestSegmentsThatPileUp(t *testing.T) {
 
 // Counts stay exact and reach a gateway, also after a restart and under new leaders.
 func TestRefusedRequests(t *testing.T) {
+	race.SkipSlow(t)
 	guard := []kmsg.Key{kmsg.DescribeProducers, kmsg.DescribeTransactions}
 	all := append([]kmsg.Key{kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords, kmsg.ListTransactions, kmsg.ListGroups}, guard...)
 	for name, tc := range map[string]struct {

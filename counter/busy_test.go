@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
@@ -97,6 +98,7 @@ func TestInspectOpenImport(t *testing.T) {
 
 // The verbs that compare readings find nothing wrong while anonymous likes, and viewers' likes and unlikes, come in.
 func TestVerbsOnBusyFleet(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.stop()
 		pairSite{s}.launchWithViewers(time.Second)
@@ -161,6 +163,7 @@ func TestWaitWithoutATopicOfIntents(t *testing.T) {
 
 // Without VIEWER, an erasure goes ahead only if no click waits, and an open transaction can hide one.
 func TestEraseBehindAnOpenTransaction(t *testing.T) {
+	race.SkipSlow(t)
 	for name, clicked := range map[string]bool{"no click": false, "a click": true} {
 		t.Run(name, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -29,7 +28,7 @@ type changing struct {
 // inChangingSite runs a test on brokers at the ports from 9092 on. The host "gone" never answers.
 func inChangingSite(t *testing.T, brokers int, seeds string, test func(*changing)) {
 	race.SkipSlow(t)
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)
 		s.routes = &kafkatest.Routes{Net: &s.net}
 		s.routes.Remove("gone")
@@ -123,6 +122,7 @@ func (c *changing) spare() int32 {
 }
 
 func TestSpareBrokerChangesNothing(t *testing.T) {
+	race.SkipSlow(t)
 	inChangingSite(t, 10, "localhost:9092", func(c *changing) {
 		id := c.spare()
 		c.routes.Remove(c.Kafka.ListenAddrs()[id])
@@ -158,6 +158,7 @@ func TestSpareBrokerChangesNothing(t *testing.T) {
 }
 
 func TestGoneSeedChangesNothing(t *testing.T) {
+	race.SkipSlow(t)
 	for _, seeds := range []string{"gone:9092,localhost:9092", "gone:9093,gone:9092,127.0.0.1:9092"} {
 		t.Run(seeds, func(t *testing.T) { inChangingSite(t, 1, seeds, (*changing).undisturbed) })
 	}
@@ -165,6 +166,7 @@ func TestGoneSeedChangesNothing(t *testing.T) {
 
 // The brokers move several times, because a client may also find them by luck.
 func TestBrokersMove(t *testing.T) {
+	race.SkipSlow(t)
 	for _, brokers := range []int{1, 3, 12} {
 		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
 			inChangingSite(t, brokers, "localhost:9092", func(c *changing) {

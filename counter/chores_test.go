@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/test/fleettest"
 )
 
@@ -131,6 +132,7 @@ func (meanwhile lateYes) Read(b []byte) (int, error) {
 }
 
 func TestUnlikeSurvivesKills(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		random := rand.New(rand.NewPCG(1, 1))
@@ -239,6 +241,7 @@ func (s *site) saved() string {
 
 // The history, both audits and a restore agree with the totals after each kind of chore.
 func TestChoresLeaveTheOverviewTrue(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	backup, table := filepath.Join(t.TempDir(), "likes.backup"), "viewer,video,time\n"
 	for i := range 50 {

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // fileWriter is a command line that writes a file.
@@ -142,6 +143,7 @@ func inWriting(t *testing.T, test func(*writing)) {
 }
 
 func TestNoVerbReplacesAFileOfAnotherKind(t *testing.T) {
+	race.SkipSlow(t)
 	inWriting(t, func(w *writing) {
 		kinds := map[string]string{
 			"notes\n": "notes", "\x89PNG\x00": "a picture", packed("user_id,post_id\n1,2\n"): "the site's table",
@@ -177,6 +179,7 @@ func TestNoVerbReplacesAFileOfAnotherKind(t *testing.T) {
 }
 
 func TestExportSparesATableWithItsColumns(t *testing.T) {
+	race.SkipSlow(t)
 	own := map[string]string{"totals": "video,total\nfox,5\n", "pairs": "viewer,video,time\nann,fox,\n"}
 	inWriting(t, func(w *writing) {
 		for _, v := range fileWriters {
@@ -192,6 +195,7 @@ func TestExportSparesATableWithItsColumns(t *testing.T) {
 }
 
 func TestNoVerbReplacesABetterFile(t *testing.T) {
+	race.SkipSlow(t)
 	for name, lose := range map[string]func(*writing){
 		"a great drop": func(w *writing) {
 			w.works("erase dog")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // stopped checks that an import is refused in spite of --yes, and that the refusal has each text.
@@ -23,6 +24,7 @@ func (s *site) stopped(args string, texts ...string) {
 }
 
 func TestImportStopsAtRepeatedLikes(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		ofCat := "--pairs " + writeFile(s.T, "viewer,video\nann,cat\nbob,cat\n")
 		s.works("import " + ofCat) // anonymous likes are no reason to stop
@@ -76,6 +78,7 @@ func TestKeptTotalsMayBeBelowThePairs(t *testing.T) {
 }
 
 func TestImportStopsAtErasedData(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		ofEel := "--pairs " + writeFile(s.T, "viewer,video\nbob,eel\n")
 		ofDog := "--pairs " + writeFile(s.T, "viewer,video\nann,dog\n")
@@ -183,6 +186,7 @@ func TestErasedViewerStaysAwayFromTheFleetsOwnPairs(t *testing.T) {
 }
 
 func TestErasedViewerStaysAwayAfterARestore(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		table := "--pairs " + writeFile(s.T, "viewer,video,time\nann,dog,1999-03-01\nbob,dog,1999-03-02\n")
@@ -199,6 +203,7 @@ func TestErasedViewerStaysAwayAfterARestore(t *testing.T) {
 }
 
 func TestErasedViewerStaysAwayAfterAMoveByExport(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		table := "--pairs " + writeFile(s.T, "viewer,video,time\nann,dog,1999-03-01\nbob,dog,1999-03-02\n")
@@ -223,6 +228,7 @@ func TestErasedViewerStaysAwayAfterAMoveByExport(t *testing.T) {
 }
 
 func TestRestoreStopsAtImportedTotals(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		s.click(pairs.Like, "dog", "ann", "bob")

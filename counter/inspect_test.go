@@ -6,11 +6,14 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/testing/race"
 )
 
 // "counter inspect" finds no disagreement while a video's likes are being counted,
 // but it does find a wrong running total.
 func TestInspect(t *testing.T) {
+	race.SkipShort(t)
 	inEmptySite(t, func(s *site) {
 		s.likeEach("cat", "cat", "cat", "dog")
 		for end := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {

@@ -16,6 +16,7 @@ import (
 
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -23,6 +24,7 @@ import (
 // Only writes change the fleet, so a kill after each of them leaves every state that a kill can leave. The run that
 // should finish the work is killed too, at any request.
 func TestMergeSurvivesKills(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		random, want, rounds := rand.New(rand.NewPCG(1, 1)), "cat,7", 0
 		for killed := true; killed; {
@@ -65,6 +67,7 @@ func (s *site) mergeRemedy() string {
 }
 
 func TestHalfAMergeIsVisible(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.says(exitUnknown, "unlike --video cat", "COUNTER_VIEWERS=on")
 		s.says(exitUnknown, "merge cat cat", "the same")
@@ -104,6 +107,7 @@ func (s *site) before(n int, happen func()) {
 
 // While a merge stands still before one of its writes, another one runs from its beginning to its end.
 func TestMergeOvertaken(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		from, owners := "cat", s.processor().RepartitionPartitions
 		for n := 1; n <= 4*owners; n += owners {
@@ -125,6 +129,7 @@ func TestMergeOvertaken(t *testing.T) {
 }
 
 func TestOppositeMergesKeepAllLikes(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.click(pairs.Like, "cat", "ann", "bob", "eve")
 		s.click(pairs.Like, "dog", "ann", "bob", "joe")
@@ -168,6 +173,7 @@ func TestBackupNoticesAMergeThatPasses(t *testing.T) {
 }
 
 func TestMergeKeepsPairsWhole(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.click(pairs.Like, "cat", "ann", "bob")
 		before := s.allPairs()
@@ -190,6 +196,7 @@ func TestMergeKeepsPairsWhole(t *testing.T) {
 // A merge without a lock: one run was killed after it had copied a pair, and another between the halves of its
 // transfer.
 func TestMergeFinishesThatOfAnEarlierRelease(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.ends(exitGood, "import --pairs "+writeFile(s.T, "viewer,video\nann,cat\nbob,cat\nann,dog\n"))
 		owners := s.processor().RepartitionPartitions

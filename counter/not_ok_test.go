@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/status"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -38,6 +39,7 @@ func (s *site) onlyProblem(text string) {
 
 // A record of a later version stops the processors at their next start, and no command says OK.
 func TestUnreadableStateIsNotOK(t *testing.T) {
+	race.SkipSlow(t)
 	for name, topic := range map[string]func(*site) string{
 		"changelog":   func(s *site) string { return s.topics.Changelog },
 		"positions":   func(s *site) string { return s.topics.Positions },
@@ -111,6 +113,7 @@ func TestKeyInTwoPartitionsIsNotExact(t *testing.T) {
 
 // While one of two processors has a full disk, the other counts all videos. Afterwards they share them again.
 func TestFullDiskStopsNoCounting(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.stop()
 		var free [2]atomic.Uint64

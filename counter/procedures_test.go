@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/procedure"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/test/fleettest"
 )
@@ -109,6 +110,7 @@ func (s *site) loadTotals() {
 }
 
 func TestProcedureForOtherPartitions(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.works("import " + writeFile(s.T, "dog,1\neel,2\nfox,3\ngnu,4\nhen,5\n"))
 		s.likedBy("cat", 3)
@@ -124,6 +126,7 @@ func TestProcedureForOtherPartitions(t *testing.T) {
 
 // A resize from one partition to two has moved nothing, and most viewers have liked again since.
 func TestProcedureForMisplacedPairs(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.likedBy("cat", 40)
 		s.likedBy("dog", 10)
@@ -175,6 +178,7 @@ func (s pairSite) strandPairs() {
 }
 
 func TestProcedureForANewTopicOfPairs(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.pairStores = pipeline.NewMemoryPairStores()
 		s.restartWithViewers(time.Second)
@@ -193,6 +197,7 @@ func TestProcedureForANewTopicOfPairs(t *testing.T) {
 
 // Another program deletes three of 40 rows. A store that is restored afterwards lacks them too.
 func TestRepairDistrustsRowsThatContradictTheirPosition(t *testing.T) {
+	race.SkipSlow(t)
 	for name, storeHasThem := range map[string]bool{"the store has them": true, "no store has them": false} {
 		t.Run(name, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {

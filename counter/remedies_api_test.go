@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/test/apitest"
 )
 
@@ -145,6 +146,7 @@ func TestRemediesForWrongRequests(t *testing.T) {
 // In each case, the API is temporarily unable to store a like. The like is counted once if the client does what
 // the answer demands.
 func TestRemediesForUnstoredLikes(t *testing.T) {
+	race.SkipSlow(t)
 	for name, test := range map[string]func(server){
 		"no topic": func(a server) {
 			time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts

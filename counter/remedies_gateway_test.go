@@ -16,6 +16,7 @@ import (
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kv/kvtest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/test/gatewaytest"
 )
@@ -79,6 +80,7 @@ func (v *viewer) gets(path string, status int, text string) (end func() error) {
 // In each case, the gateway refuses a request or logs a problem. After the remedy is applied,
 // the gateway shows the right total.
 func TestRemediesOfTheGateway(t *testing.T) {
+	race.SkipSlow(t)
 	const history, stream = likeCat + "/history", "/videos/likes/stream?ids=cat"
 	unseen := func(s *site, follow func() *viewer) *viewer {
 		const remedy = "start a processor, or set KAFKA_GROUP_ID_FOR_WORKER to the group of the processors"

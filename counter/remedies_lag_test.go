@@ -13,6 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/testing/race"
 )
 
 // starvedConn breaks at each fetch while its processor starves. That processor stays in its groups, but reads nothing.
@@ -52,6 +54,7 @@ func (s *site) stampByBroker(topics ...string) {
 
 // These processors do not answer /readyz, so the status has only Kafka to go by.
 func TestStopTheProcessorThatLags(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.stop()
 		s.stampByBroker(s.topics.Ingestion, s.topics.Positions)

@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/race"
 )
 
 // totalsAre checks all totals, which are given as the rows of an export.
@@ -63,6 +64,7 @@ func (s pairSite) losePairs() (backup string) {
 }
 
 func TestRemedyForLostPairs(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		backup := s.losePairs()
 		for _, command := range []string{"status", "audit --viewers", "repair --yes", "repair --only-viewers --yes"} {
@@ -85,6 +87,7 @@ func TestRemedyForLostPairs(t *testing.T) {
 
 // This is a known exception, which docs/internals/exactly-once.md#viewers-likes describes.
 func TestRepeatedLikeOfALostPairCountsTwice(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		backup := filepath.Join(s.TempDir(), "likes.backup")
 		s.likedBy("dog", 1)
@@ -150,6 +153,7 @@ func (s pairSite) forgetShares() {
 }
 
 func TestReplayHidesNoLostPairs(t *testing.T) {
+	race.SkipSlow(t)
 	for _, tc := range []struct {
 		name, remedy, totals string
 		byRelease            bool
@@ -246,6 +250,7 @@ func TestUnlikesAreNoLostPairs(t *testing.T) {
 
 // No processor has a store of the pairs, their intents have expired, and a click waits.
 func TestRemedyForPairsWithoutAStore(t *testing.T) {
+	race.SkipSlow(t)
 	for _, loss := range []string{"the topic", "its end"} {
 		t.Run(loss, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 	"distributed-counter/test/fleettest"
@@ -26,6 +27,7 @@ import (
 const resizeTo5 = "resize --partitions 5"
 
 func TestRemediesOfResize(t *testing.T) {
+	race.SkipSlow(t)
 	const settle = `start the processors, wait until "counter status" finds nothing wrong, stop them, and try again`
 	// The function "stopped" adds two steps to a test case. It stops the processor before the case causes
 	// its problem, and it runs the resize again after the case has applied its remedy.
@@ -98,6 +100,7 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 // In each round, a resize runs during an audit, and begins later in the audit than in the previous round.
 // The audit must not report false findings; it asks the operator to try again.
 func TestRemedyForAResizeDuringAnAudit(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.stop()
 		for answers := range int32(8) {
@@ -114,6 +117,7 @@ func TestRemedyForAResizeDuringAnAudit(t *testing.T) {
 }
 
 func TestRemediesOfEraseAndAdopt(t *testing.T) {
+	race.SkipSlow(t)
 	adopted := func(s *site) { s.prints("adopt", "adopted: start the processors"); s.start() }
 	followAll(t, []remedy{
 		{"erase dog", `"counter status" shows what is missing`, func(s *site) func() {

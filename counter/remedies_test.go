@@ -20,6 +20,7 @@ import (
 
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kafka/retention"
+	"distributed-counter/internal/testing/race"
 )
 
 // remedy is a test case in which a command reports a problem and prints its remedy.
@@ -47,6 +48,7 @@ func followAll(t *testing.T, cases []remedy) {
 }
 
 func TestRemediesOfStatus(t *testing.T) {
+	race.SkipSlow(t)
 	followAll(t, []remedy{
 		{"status", "start processors", func(s *site) func() { s.stop(); s.like(2); return s.start }},
 		{"status", "start a processor, which creates them", func(s *site) func() {
@@ -115,6 +117,7 @@ func TestRemediesOfStatus(t *testing.T) {
 // If an ingestion partition keeps windows from closing, the log advises running "counter status".
 // That command names the partition's processor and the cause.
 func TestStatusShowsWhatHoldsUpAPartition(t *testing.T) {
+	race.SkipSlow(t)
 	health := new(admin.Health)
 	readyz := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode(health.Report())
@@ -156,6 +159,7 @@ func (h partitionHealth) Set(part string, err error) {
 }
 
 func TestRemediesForSettings(t *testing.T) {
+	race.SkipSlow(t)
 	// The function "wrong" builds a case that gives a setting a wrong value, and later restores the right value.
 	wrong := func(setting, right string) func(*site) func() {
 		return func(s *site) func() { s.set(setting); return func() { s.set(right) } }
@@ -205,6 +209,7 @@ func TestRemediesForSettings(t *testing.T) {
 
 // The audit refuses a period that is too short. It accepts the period with an earlier start or a later end.
 func TestRemediesOfAudit(t *testing.T) {
+	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		time.Sleep(200 * time.Second)
 		audit := func(since, until string) string {

@@ -15,6 +15,7 @@ import (
 
 // The changelog and the newest stores are lost, and the likes have expired. Only the running counts have the totals.
 func TestRemediesLoadTheSavedTotals(t *testing.T) {
+	race.SkipSlow(t)
 	for _, text := range []string{"has no store", "is outdated", "did not finish rewriting"} {
 		t.Run(text, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {

@@ -9,11 +9,13 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/race"
 )
 
 // VIEWER waits for its lost pairs for longer than the retention. It then handles the remaining intents again, and must
 // find their sums in the ingestion topic.
 func TestRemedyForLostPairsMayComeLate(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		const keep = time.Minute
 		s.set("COUNTER_INGESTION_RETENTION=1m", "COUNTER_DEDUPE_WINDOW=10s")
@@ -45,6 +47,7 @@ func TestRemedyForLostPairsMayComeLate(t *testing.T) {
 
 // The one old like that a trim leaves may have any date.
 func TestAuditAfterATrimIgnoresDates(t *testing.T) {
+	race.SkipSlow(t)
 	for name, days := range map[string]int{"past": -2, "future": 365} {
 		t.Run(name, func(t *testing.T) {
 			inSite(t, func(s *site) {

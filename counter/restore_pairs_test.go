@@ -4,9 +4,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/testing/race"
 )
 
 func TestRestoreAfterForcedRepairKeepsAnonymousLikes(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		backup := s.losePairs()
 		s.works("repair --force")
@@ -29,6 +32,7 @@ func (s pairSite) removeABot() {
 }
 
 func TestKilledRestoreOfPairsEndsAlike(t *testing.T) {
+	race.SkipSlow(t)
 	for first, want := range map[string]string{"export": "cat,39 dog,3", "repair --force": "cat,35 dog,3"} {
 		t.Run("after "+first, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {
@@ -53,6 +57,7 @@ func TestKilledRestoreOfPairsEndsAlike(t *testing.T) {
 }
 
 func TestUnfinishedRestoreOutlastsAResizeUntilItIsAbandoned(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.removeABot()
 		restore := "restore --only-pairs " + s.losePairs()
@@ -72,6 +77,7 @@ func TestUnfinishedRestoreOutlastsAResizeUntilItIsAbandoned(t *testing.T) {
 
 // The operator has undone a forced repair, but the bot's correction still looks like one.
 func TestRestoreOfPairsShowsBothReadings(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		s.removeABot()
 		restore := "restore --only-pairs " + s.losePairs()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -55,11 +56,19 @@ type site struct {
 	partial bool                 // Kafka lacks likes that were counted, so an audit is expected to fail
 }
 
+// underFakeTime runs a test on one thread. A site mostly hands requests from goroutine to goroutine, and waking a
+// second thread for each of them costs half as much again.
+func underFakeTime(t *testing.T, test func(*testing.T)) {
+	t.Setenv("GOMAXPROCS", "1") // refuses a parallel test, whose neighbors would lose their threads too
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	synctest.Test(t, test)
+}
+
 // inSite runs a test in a site whose running processor has counted seven likes. Five of
 // them are in a final count.
 func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
-	race.SkipSlow(t)
-	synctest.Test(t, func(t *testing.T) {
+	race.SkipDetector(t)
+	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)
 		s.startKafka(kafka...)
 		defer s.close()
@@ -75,8 +84,7 @@ func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
 // inEmptySite runs a test in a site without likes, whose running processor has the stage VIEWER. It is for tests in
 // which little time passes, so the race detector sees them too.
 func inEmptySite(t *testing.T, test func(*site)) {
-	race.SkipShort(t)
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)
 		s.set("COUNTER_PANE=1s")
 		s.startKafka()

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // While a fleet is counting, "counter status" reports no problems and lists the fleet's processor.
@@ -65,6 +66,7 @@ func TestStatusWithoutKafka(t *testing.T) {
 
 // Only processors need these settings, so the commands must learn them from the fleet.
 func TestCommandsGoByTheTimesOfTheProcessors(t *testing.T) {
+	race.SkipSlow(t)
 	for _, setting := range []string{"COUNTER_GRACE=3m", "COUNTER_IDLE_AFTER=3m"} {
 		t.Run(setting, func(t *testing.T) {
 			inSite(t, func(s *site) {

@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -72,7 +71,7 @@ type story struct {
 }
 
 func inStory(t *testing.T, source rand.Source, test func(*story)) {
-	synctest.Test(t, func(t *testing.T) {
+	underFakeTime(t, func(t *testing.T) {
 		s := &story{pairSite{newSite(t)}, rand.New(source), newPlainLikes(), map[[2]string]bool{}}
 		s.set(fmt.Sprint("VIEWER_INTENTS_TOPIC_PARTITIONS=", pairOwners))
 		s.startKafka()

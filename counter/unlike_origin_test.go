@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // Two bots have clicked on spam. Ann's like of it was imported with a time, and bob's without one.
 func TestLikesLeaveTheWayTheyCame(t *testing.T) {
+	race.SkipSlow(t)
 	for name, tc := range map[string]struct {
 		expired  bool // Kafka no longer has the intents
 		commands []string
@@ -46,6 +48,7 @@ func TestLikesLeaveTheWayTheyCame(t *testing.T) {
 
 // A spreadsheet has made 7 of 007.
 func TestPlansNameRowsThatMatchNothing(t *testing.T) {
+	race.SkipSlow(t)
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {
 		right := writeFile(s.T, "viewer,video\nann,cat\nzoe,007\neve,007\n")

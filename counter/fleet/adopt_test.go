@@ -24,6 +24,7 @@ type site struct{ *fleettest.Fleet }
 func newSite(t *testing.T) *site {
 	s := &site{fleettest.New(t)}
 	s.Cfg.IngestionPartitions = 2
+	s.Cfg.PeerAddr = "off" // so fetches and heartbeats are as rare as commits
 	return s
 }
 

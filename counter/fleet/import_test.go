@@ -40,7 +40,7 @@ type importSite struct {
 }
 
 func inImportSite(t *testing.T, seed uint64, test func(*importSite)) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := &importSite{site: newSite(t), random: rand.New(rand.NewPCG(seed, 1)), want: map[string]int64{}}
 		s.Cfg.Pane, s.Cfg.Grace = 2*time.Second, time.Second
@@ -152,6 +152,7 @@ func (s *importSite) check() {
 
 // Commands and processors end at random moments, while likes come and two imports run twice each.
 func TestImportInterrupted(t *testing.T) {
+	race.SkipSlow(t)
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { inImportSite(t, seed, testImportInterrupted) })
 	}
@@ -217,6 +218,7 @@ func TestImportBeforeTheFirstStart(t *testing.T) {
 
 // Receipts survive an erasure, a resize, and the loss of the changelog.
 func TestImportIsRemembered(t *testing.T) {
+	race.SkipSlow(t)
 	inImportSite(t, 0, func(s *importSite) {
 		stop := s.start()
 		s.like(4 * time.Second)
@@ -299,6 +301,7 @@ func (s *importSite) resize(n int) error {
 
 // A copy of the changelog may end anywhere in the transaction of an import. A rerun adds only what is missing.
 func TestImportIntoATornCopy(t *testing.T) {
+	race.SkipSlow(t)
 	for without := 1; without <= 3; without++ {
 		inImportSite(t, uint64(without), func(s *importSite) {
 			stop := s.start()

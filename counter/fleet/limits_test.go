@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/test/fleettest"
 )
 
@@ -63,6 +64,7 @@ func (s *pairSite) follow(remedies []string) {
 // The topics inherit the brokers' week. Likes that have waited for longer are counted, and counted ones outlast the
 // shorter setting.
 func TestTopicsThatExistedWithoutSettings(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		for i, partitions := range []int{s.Cfg.IngestionPartitions, 2} {
 			_, err := kadm.NewClient(s.Client).CreateTopic(s.Context(), int32(partitions), 1, nil, inputs[i])
@@ -92,6 +94,7 @@ func TestTopicsThatExistedWithoutSettings(t *testing.T) {
 
 // The operator keeps likes for longer than the setting, and the remedy does not change that.
 func TestRemedyKeepsTheOperatorsRetention(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		const chosen = 5 * keep
 		s.start()()
@@ -123,6 +126,7 @@ func TestRemedyKeepsTheOperatorsRetention(t *testing.T) {
 
 // Likes wait for the intents to go, so a longer retention of those takes more disk for the likes too.
 func TestLongerRetentionOfIntentsIsReported(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		defer s.start()()
 		time.Sleep(10 * time.Second)
@@ -136,6 +140,7 @@ func TestLongerRetentionOfIntentsIsReported(t *testing.T) {
 }
 
 func TestLimitsOfSizeAreReported(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		log := s.watchLog()
 		stop := s.start()
@@ -156,6 +161,7 @@ func TestLimitsOfSizeAreReported(t *testing.T) {
 
 // A policy allows no topic a retention of more than a day.
 func TestPolicyThatLimitsTheRetention(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, _ []string) {
 		var lifted atomic.Bool
 		s.Kafka.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -193,6 +199,7 @@ func TestPolicyThatLimitsTheRetention(t *testing.T) {
 
 // A tool that manages the topics gives them the retention of its own definition again.
 func TestRevertedRetentionIsReported(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		log := s.watchLog()
 		stop := s.start()

@@ -14,6 +14,7 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 )
 
 // clicks counts likes by the start of their pane, in Unix seconds.
@@ -57,9 +58,9 @@ func (s *pairSite) finalsByPane() clicks {
 
 // VIEWER begins later than PARTITION, which has long read the anonymous likes of the outage by then.
 func TestViewersLikesKeepTheirPanesInAnOutage(t *testing.T) {
+	race.SkipSlow(t)
 	for _, restarts := range []bool{false, true} {
 		t.Run(fmt.Sprint("restart=", restarts), func(t *testing.T) {
-			t.Parallel()
 			inPairSite(t, func(s *pairSite) {
 				sent, goOn := s.outage(), s.stallViewer()
 				stop := s.start()
@@ -88,6 +89,7 @@ func TestViewersLikesKeepTheirPanesInAnOutage(t *testing.T) {
 
 // Final counts go on without VIEWER. The viewers' likes are then late, but exact.
 func TestHoldGivesUp(t *testing.T) {
+	race.SkipSlow(t)
 	for name, tc := range map[string]struct {
 		memory, restarts int
 		within           time.Duration
@@ -98,7 +100,6 @@ func TestHoldGivesUp(t *testing.T) {
 		"the open panes fill the memory": {256 << 10, 0, 20 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			inPairSite(t, func(s *pairSite) {
 				s.Cfg.Memory.Videos = tc.memory
 				sent, goOn := s.outage(), s.stallViewer()
@@ -131,12 +132,12 @@ func TestHoldGivesUp(t *testing.T) {
 
 // Neither a restart of a running fleet, nor an outage without clicks, makes final counts depend on VIEWER.
 func TestNoHoldWithoutABacklogOfIntents(t *testing.T) {
+	race.SkipSlow(t)
 	for name, tc := range map[string]struct {
 		away   time.Duration
 		clicks int
 	}{"a restart": {15 * time.Second, 30}, "no clicks": {time.Hour, 0}} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			inPairSite(t, func(s *pairSite) {
 				stop := s.start()
 				s.click(pairs.Like, "owl", 5, 2)

@@ -36,7 +36,7 @@ type pairSite struct {
 }
 
 func inPairSite(t *testing.T, test func(*pairSite)) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		test(newPairSite(t))
 	})
@@ -241,6 +241,7 @@ func TestResizeViewers(t *testing.T) {
 
 // Clicks wait in the old partitions, and later ones come to the new partitions, before a processor starts.
 func TestResizeKeepsTheOrderOfClicks(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		eraseViewers := func(from, to, partitions int) {
 			for i := from; i < to; i++ {
@@ -285,6 +286,7 @@ func TestEraseRefusesToLeavePairs(t *testing.T) {
 }
 
 func TestStatusNamesOtherSecretsAndLimits(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		problems := func() string {
 			time.Sleep(30 * time.Second)

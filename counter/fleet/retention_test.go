@@ -18,10 +18,12 @@ import (
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 )
 
 // Somebody deletes likes and intents while the processors are down.
 func TestStatusRemembersALoss(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		admin := kadm.NewClient(kafkatest.NewClient(s, s.Cfg.Client...))
 		inputs := []string{s.Cfg.Topics.Ingestion, "intents"}
@@ -61,7 +63,6 @@ const keep = time.Minute
 
 // inTrimmingSite runs a test on a site that keeps counted records for a minute.
 func inTrimmingSite(t *testing.T, test func(s *pairSite, inputs []string)) {
-	t.Parallel()
 	inPairSite(t, func(s *pairSite) {
 		s.Cfg.IngestionRetention, s.Cfg.Keys.Window = keep, 5*time.Second
 		test(s, []string{s.Cfg.Topics.Ingestion, "intents"})
@@ -117,6 +118,7 @@ func (s *pairSite) wantStatus(problems, warnings int, part string) string {
 }
 
 func TestLikesAndErasuresWaitUntilTheyAreCounted(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, _ []string) {
 		stop := s.start()
 		time.Sleep(10 * time.Second)
@@ -126,6 +128,7 @@ func TestLikesAndErasuresWaitUntilTheyAreCounted(t *testing.T) {
 
 // Kafka keeps the last segment on disk, so a later record must follow the erasure within the deadline.
 func TestTrimmedIntentsLeaveTheDisk(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, _ []string) {
 		defer s.start()()
 		s.click(pairs.Like, "cat", 20, 2)
@@ -157,6 +160,7 @@ func TestDeadlineOfAnErasureFollowsTheProcessors(t *testing.T) {
 
 // A fleet's topics have the processors' setting as their retention, and Kafka refuses a request at first.
 func TestProcessorsTakeTheDeletingOver(t *testing.T) {
+	race.SkipSlow(t)
 	for _, refused := range []kmsg.Key{kmsg.DeleteRecords, kmsg.IncrementalAlterConfigs} {
 		t.Run(refused.Name(), func(t *testing.T) {
 			inTrimmingSite(t, func(s *pairSite, inputs []string) {
@@ -176,6 +180,7 @@ func TestProcessorsTakeTheDeletingOver(t *testing.T) {
 }
 
 func TestStatusReportsATopicThatOnlyGrows(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, _ []string) {
 		fault := s.Kafka.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DeleteRecords}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		stop := s.start()
@@ -190,6 +195,7 @@ func TestStatusReportsATopicThatOnlyGrows(t *testing.T) {
 }
 
 func TestOperatorsRetentionStays(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		s.start()()
 		s.setRetention("-1", inputs[0])
@@ -210,6 +216,7 @@ func TestOperatorsRetentionStays(t *testing.T) {
 
 // While COUNT stands still, the summed likes may be the only copy of its sums.
 func TestLikesStayUntilTheyAreFinal(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		defer s.start()()
 		time.Sleep(10 * time.Second)
@@ -227,6 +234,7 @@ func TestLikesStayUntilTheyAreFinal(t *testing.T) {
 
 // A trim may come at any request of an audit.
 func TestAuditOvertakenByATrim(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		s.Cfg.Keys.Window = 2 * time.Second
 		stop := s.start()

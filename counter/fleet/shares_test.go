@@ -23,6 +23,7 @@ import (
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -46,6 +47,7 @@ func (s *pairSite) recount() (likes, unlikes int64) {
 }
 
 func TestImportPairsIsRepeatable(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		defer s.start()()
 		const n = 53_000                 // more than a round
@@ -113,6 +115,7 @@ func (s *pairSite) drift(video string, n int) {
 }
 
 func TestRepairAppliesOnce(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		defer s.start()()
 		drift := func() {
@@ -186,6 +189,7 @@ func (s *pairSite) warns(of string) bool {
 }
 
 func TestFirstRepairChangesNoTotal(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		defer s.beginAsEarlierRelease()()
 		s.anonymous("cat", 4)
@@ -218,6 +222,7 @@ func TestFirstRepairChangesNoTotal(t *testing.T) {
 
 // An import of pairs that sends its totals first was killed after a part of them.
 func TestImportOfEarlierRelease(t *testing.T) {
+	race.SkipSlow(t)
 	for _, abandon := range []bool{false, true} {
 		inPairSite(t, func(s *pairSite) {
 			defer s.beginAsEarlierRelease()()
@@ -255,6 +260,7 @@ func TestImportOfEarlierRelease(t *testing.T) {
 }
 
 func TestRestore(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s *pairSite) {
 		stop := s.start()
 		s.anonymous("cat", 4)
@@ -307,6 +313,7 @@ func TestKeepTotalsAfterLostPairs(t *testing.T) {
 // The copy of the pairs lags, and ends within a transaction. The likes in it keep the panes of their clicks, though
 // their sums came in the next ones. The processor keeps its stores of pairs.
 func TestFailoverKeepsPairs(t *testing.T) {
+	race.SkipSlow(t)
 	for _, lag := range []int{0, 2, 9} {
 		inPairSite(t, func(s *pairSite) {
 			stop := s.start()

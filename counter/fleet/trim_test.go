@@ -16,6 +16,7 @@ import (
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/retention"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -57,6 +58,7 @@ func (s *pairSite) refuse(key kmsg.Key, topic string, err *kerr.Error) (end func
 }
 
 func TestRecordsFromTheFutureAreTrimmed(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		s.Cfg.CreateTime = true
 		defer s.start()()
@@ -81,6 +83,7 @@ func TestRecordsFromTheFutureAreTrimmed(t *testing.T) {
 
 // The keys of counted likes are read again at each start.
 func TestLikesFromThePastStayForTheRetention(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		s.Cfg.CreateTime, s.Cfg.Keys.Window = true, keep
 		old := time.Now().Add(-48 * time.Hour)
@@ -123,6 +126,7 @@ func TestAuditCoversAnOutage(t *testing.T) {
 
 // No leader lasts for a retention, so each must go on with the notes of the one before.
 func TestNotesOutlastRestarts(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		s.start()()
 		s.click(pairs.Like, "cat", 10, 2)
@@ -139,6 +143,7 @@ func TestNotesOutlastRestarts(t *testing.T) {
 }
 
 func TestLostNotesOnlyDelay(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		stop := s.start()
 		s.anonymous("dog", 10)
@@ -157,6 +162,7 @@ func TestLostNotesOnlyDelay(t *testing.T) {
 
 // Notes name offsets, which a new topic gives to other records.
 func TestNotesDeleteNothingFromANewTopic(t *testing.T) {
+	race.SkipSlow(t)
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		stop := s.start()
 		s.anonymous("dog", 10)
@@ -175,6 +181,7 @@ func TestNotesDeleteNothingFromANewTopic(t *testing.T) {
 }
 
 func TestLikesGoIfViewerNeverTrims(t *testing.T) {
+	race.SkipSlow(t)
 	for name, change := range map[string]func(*pairSite){
 		"viewers are off":  func(s *pairSite) { s.Cfg.Viewers.On = false },
 		"intents stay":     func(s *pairSite) { s.setRetention("-1", "intents") },
@@ -201,6 +208,7 @@ func TestLikesGoIfViewerNeverTrims(t *testing.T) {
 }
 
 func TestStatusReportsAStalledTrim(t *testing.T) {
+	race.SkipSlow(t)
 	for cause, tc := range map[string]struct {
 		key   kmsg.Key
 		topic string
