@@ -5,14 +5,11 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"distributed-counter/internal/wait"
-	"distributed-counter/test/bench/internal/rig"
 )
 
 // Videos are numbered by popularity, which follows Zipf's law with s = 1.1.
@@ -42,37 +39,18 @@ func parseVideo(id []byte) (int, error) {
 	return video, nil
 }
 
-// sender writes likes to random partitions, as idempotency keys or many Lambdas would spread them.
+// sender draws likes, and hands them to a writer.
 type sender struct {
-	partitions int
-	note       func(video int, at time.Time, timed bool) // is called before each like
-	fail       func(error)
-	fromDue    bool // time a like from when it was due, so that a full buffer hides no delay
+	*writer
+	note    func(video int, at time.Time, timed bool) // is called before each like
+	fromDue bool                                      // time a like from when it was due, so that a full queue hides no delay
 
-	client *kgo.Client
-	ids    [videos][]byte
 	random *rand.Rand
-	stored atomic.Int64 // likes that the broker has acknowledged
-
-	acknowledged func(*kgo.Record, error) // made once, so that a like does not allocate it
+	drawn  []int32 // the videos of the next parcel
 }
 
-func (s *sender) connect(r *rig.Rig, topic string) (err error) {
-	for video := range s.ids {
-		s.ids[video] = []byte(videoID(video))
-	}
-	s.acknowledged = func(_ *kgo.Record, err error) {
-		if err != nil {
-			s.fail(fmt.Errorf("send a like: %w", err))
-			return
-		}
-		s.stored.Add(1)
-	}
-	s.random = rand.New(rand.NewPCG(1, 2))
-	s.client, err = r.NewClient(kgo.DefaultProduceTopic(topic), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerLinger(2*time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression()),
-		kgo.MaxBufferedRecords(50_000), kgo.UnknownTopicRetries(-1))
-	return err
+func newSender(w *writer, note func(video int, at time.Time, timed bool)) *sender {
+	return &sender{writer: w, note: note, random: rand.New(rand.NewPCG(1, 2))}
 }
 
 // send sends likes until the given instant, at the given rate or as near to it as the machine allows.
@@ -95,18 +73,34 @@ func (s *sender) send(ctx context.Context, rate int, until time.Time) {
 		for ; sent < (burst+1)*rate/burstsPerSecond; sent++ {
 			s.like(ctx, int(law.Uint64()), now, sent%stride == 0)
 		}
+		s.post(ctx, now)
 	}
 }
 
 // sweep sends one like for every video.
 func (s *sender) sweep(ctx context.Context) {
+	now := time.Now()
 	for video := range videos {
-		s.like(ctx, video, time.Now(), false)
+		s.like(ctx, video, now, false)
 	}
+	s.post(ctx, now)
 }
 
 func (s *sender) like(ctx context.Context, video int, now time.Time, timed bool) {
 	s.note(video, now, timed)
-	like := &kgo.Record{Partition: int32(s.random.IntN(s.partitions)), Timestamp: now, Value: s.ids[video]}
-	s.client.Produce(ctx, like, s.acknowledged)
+	if s.drawn = append(s.drawn, int32(video)); len(s.drawn) == mostPerParcel {
+		s.post(ctx, now)
+	}
+}
+
+// post queues the likes that were drawn.
+func (s *sender) post(ctx context.Context, now time.Time) {
+	if len(s.drawn) == 0 {
+		return
+	}
+	select {
+	case s.queue <- parcel{now, slices.Clone(s.drawn)}:
+	case <-ctx.Done():
+	}
+	s.drawn = s.drawn[:0]
 }

@@ -16,6 +16,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,6 +80,7 @@ func main() {
 	flag.BoolVar(&o.profile, "profile", false, "save CPU profiles of the processor and the gateway for each row")
 	flag.StringVar(&o.out, "out", "dist/live/"+time.Now().Format("20060102-150405"), "folder for results and logs")
 	flag.StringVar(&o.draw, "draw", "", "only print and draw the results in this `folder` again; needs no broker")
+	debug.SetGCPercent(800) // the command shares the cores with what it measures
 	o.Main("bench live", func(ctx context.Context) error { return run(ctx, o) })
 }
 

@@ -37,7 +37,7 @@ type trial struct {
 	gateway    *program.Program // nil without clients
 	gatewayPID int              // 0 without clients
 
-	sender          sender
+	sender          *sender // nil until the contestant runs
 	ledger          ledger
 	audience        audience
 	history         history
@@ -45,16 +45,14 @@ type trial struct {
 }
 
 func newTrial(o options, s series, run *rig.Run, fail context.CancelCauseFunc) *trial {
-	t := &trial{o: o, series: s, run: run, fail: fail, audience: audience{clients: s.clients}}
-	t.sender = sender{partitions: s.partitions, note: t.note, fail: t.fail, fromDue: s.throttle}
-	return t
+	return &trial{o: o, series: s, run: run, fail: fail, audience: audience{clients: s.clients}}
 }
 
 // close ends all but our own programs, which belong to the run.
 func (t *trial) close() {
 	t.fail(nil)
 	t.helpers.Wait()
-	if t.sender.client != nil {
+	if t.sender != nil {
 		t.sender.client.Close()
 	}
 }
@@ -131,9 +129,18 @@ func (t *trial) startOurs(ctx context.Context) (err error) {
 // warmUp waits until the contestant has counted some first likes, and then sends likes for the given time.
 func (t *trial) warmUp(ctx context.Context, rate int, span time.Duration) error {
 	topics := t.run.Topics
-	if err := t.sender.connect(t.o.Rig, topics.Ingestion); err != nil {
+	client, err := t.o.NewClient(kgo.ProduceRequestTimeout(longestStall))
+	if err != nil {
 		return err
 	}
+	w, err := newWriter(ctx, client, topics.Ingestion)
+	if err != nil {
+		client.Close()
+		return err
+	}
+	t.sender = newSender(w, t.note)
+	t.sender.fromDue = t.series.throttle
+	t.keep("the writer of likes", func() error { return w.run(ctx) })
 	t.keep("the reader of counts", func() error {
 		return t.o.Follow(ctx, []string{topics.Live, topics.Aggregations[0]}, t.see,
 			kgo.FetchMaxWait(500*time.Millisecond), kgo.MetadataMinAge(250*time.Millisecond))
