@@ -232,3 +232,21 @@ func TestAuditWithUnusedPartitions(t *testing.T) {
 		})
 	}
 }
+
+// Processors have passed over an unreadable batch, and its dead letter is gone.
+func TestAuditFindsABatchWithoutItsDeadLetter(t *testing.T) {
+	inSite(t, func(s *site) {
+		kafkatest.NoGzip.Produce(s.T, s.Client, s.topics.Ingestion, 0)
+		s.like(1)
+		time.Sleep(20 * time.Second)
+		s.ends(exitGood, "audit")
+		s.stop()
+		s.deleteTopic(s.topics.Dead)
+		s.start()
+		var report audit.Report
+		s.Must(json.Unmarshal([]byte(s.ends(exitFinding, "audit -o json")), &report))
+		if report.PassedOver != 3 || len(report.List) != 1 || report.List[0].What != audit.DeadOff {
+			s.Errorf("%+v, want three records that were passed over, and one finding of dead letters", report)
+		}
+	})
+}

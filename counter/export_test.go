@@ -2,11 +2,14 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
@@ -90,4 +93,33 @@ func TestExportWarnsOfAnOldInstant(t *testing.T) {
 			t.Errorf("%v old: %s", old, note)
 		}
 	}
+}
+
+func TestLongExportSaysHowFarItIs(t *testing.T) {
+	inSite(t, func(s *site) {
+		s.works("export --wait")
+		s.stop()
+		const repeats = 60_000
+		var long []*kgo.Record
+		for _, r := range s.read(s.topics.Changelog) {
+			again := kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value}
+			if long = append(long, &again); string(r.Key) == "cat" {
+				for range repeats {
+					long = append(long, new(again))
+				}
+			}
+		}
+		s.Produce(long...)
+		s.hooks = []kgo.Hook{onRecord(func(r *kgo.Record) {
+			if r.Offset == repeats/2 {
+				time.Sleep(5 * time.Second) // a quick export says nothing
+			}
+		})}
+		printed := s.ends(exitGood, "export")
+		var done, all int
+		_, line, _ := strings.Cut(strings.ReplaceAll(printed, ",", ""), "read ")
+		if _, err := fmt.Sscanf(line, "%d of %d", &done, &all); err != nil || done < repeats/2 || all < repeats {
+			s.Errorf("want a line of progress about %d records: %s", repeats, printed)
+		}
+	})
 }

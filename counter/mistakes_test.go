@@ -11,12 +11,10 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/internal/testing/race"
 )
 
 // Suspect likes count as they are written. The status and the log report them, the status for ten minutes.
 func TestMistakesOfProducers(t *testing.T) {
-	race.SkipSlow(t)
 	inSite(t, func(s *site) {
 		s.stop()
 		cfg, metrics := s.processor(), prometheus.NewRegistry()
