@@ -121,8 +121,8 @@ func (s *story) ask(op pairs.Op, p pair) {
 // add writes likes to a partition of the ingestion topic.
 func (s *story) add(video string, n int64, headers ...kgo.RecordHeader) {
 	headers = append(headers, kgo.RecordHeader{Key: likes.CountHeader, Value: strconv.AppendInt(nil, n, 10)})
-	partition := s.random.IntN(len(s.Kafka.PartitionInfos(s.topics.Ingestion)))
-	s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: int32(partition), Value: []byte(video), Headers: headers})
+	partition := s.random.Int32N(int32(len(s.Kafka.PartitionInfos(s.topics.Ingestion))))
+	s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: partition, Value: []byte(video), Headers: headers})
 }
 
 // settle waits until all clicks are counted. A correction leaves alone those that are still on their way.

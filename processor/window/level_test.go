@@ -42,7 +42,8 @@ func TestLevelHidesNoLostBatch(t *testing.T) {
 			all = append(all, u)
 		}
 		window.Level(all, 0, task.Position(), task.Lags())
-		_, err := window.Resize(all, []window.IngestionPosition{task.Position()}, 3, modelIdentity, window.TopicID{9}, 1<<20)
+		positions := []window.IngestionPosition{task.Position()}
+		_, err := window.Resize(all, positions, 3, modelIdentity, window.TopicID{9}, 1<<20)
 		return err
 	}
 	if err := resize(logs[0], logs[1]); err != nil || task.Lags() == nil {
