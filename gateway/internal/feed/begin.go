@@ -61,16 +61,18 @@ func (f *Feed) upkeep() error {
 	return f.History().CloseSeam(f.saver.saveIfDue)
 }
 
-// refillAllTime refills the all-time ranking if need be, but spends at most a tenth of the time on that. A refill reads
-// all totals while running counts wait, and a command that lowers all totals empties the ranking again and again.
+// refillAllTime refills the all-time ranking if need be. That reads all totals while running counts wait, and a command
+// that lowers all totals empties the ranking again and again. So a refill waits for the end of a flood of changes.
 func (f *Feed) refillAllTime() error {
-	began := time.Now()
-	if began.Before(f.refillAt) {
+	const calmFor, longestWait = 2 * time.Second, time.Minute
+	if f.cursor.phase == live && f.Counts().Unsaved() >= manyUnsaved {
+		f.floodAt = time.Now()
+	}
+	if time.Since(f.floodAt) < calmFor && time.Since(f.refilledAt) < longestWait {
 		return nil
 	}
-	err := f.Counts().RefillAllTime()
-	f.refillAt = began.Add(10 * time.Since(began))
-	return err
+	f.refilledAt = time.Now()
+	return f.Counts().RefillAllTime()
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final

@@ -32,7 +32,9 @@ type Feed struct {
 	saver    saver
 	backfill backfill
 	progress progress
-	refillAt time.Time // the all-time ranking is not refilled before
+
+	floodAt    time.Time // when very many videos were last changing
+	refilledAt time.Time // when the all-time ranking was last known to be whole
 }
 
 // New returns a Feed. It holds no counts until Run has read some.
