@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/internal/wait"
 	"distributed-counter/test/bench/internal/rig"
 	"distributed-counter/test/bench/program"
 )
@@ -82,6 +83,9 @@ func (o *options) measure(ctx context.Context, who string, chosen []verb) (err e
 	return nil
 }
 
+// aftermath is how long visitors go on after a verb. A task notices an erasure only at its next commit.
+const aftermath = 2 * time.Second
+
 // measure runs a verb beside visitors, and prints a row. CPU and memory are those of the processor, or standalone.
 func (s *site) measure(ctx context.Context, v verb) error {
 	if v.prepare != nil {
@@ -100,6 +104,9 @@ func (s *site) measure(ctx context.Context, v verb) error {
 		err := v.run(s, ctx)
 		if took = time.Since(began); err == nil && v.opensWindows {
 			err = s.awaitFinal(ctx)
+		}
+		if err == nil {
+			wait.Sleep(ctx, aftermath)
 		}
 		watched = time.Since(began)
 		return err
