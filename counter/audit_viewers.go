@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
@@ -105,7 +106,7 @@ func viewersAdvice(r *audit.ViewersReport) string {
 	case found(audit.Restoring):
 		return "Pairs are missing: " + parcels.RestoreRemedy + "."
 	case balance.Lost():
-		return "The " + balance.Loss() + ". A repair would give them up. Instead, " + audit.BringPairsBack + "."
+		return "The " + balance.Loss() + ". A repair would give them up. Instead, " + books.BringPairsBack + "."
 	case audit.MisplacementOf(r) != nil:
 		return audit.MisplacementOf(r).Error()
 	case found(audit.PairsOff):

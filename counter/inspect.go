@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/inspect"
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 )
@@ -41,7 +41,7 @@ a video that has no recent likes.`,
 
 // inspection is the result of "counter inspect".
 type inspection struct {
-	*audit.Inspection
+	*inspect.Inspection
 	// Problems keep likes from being counted. The stages may then agree on counts that are out of date.
 	Problems []status.Problem `json:"problems,omitempty"`
 }
@@ -56,10 +56,9 @@ func (c *console) inspect(ctx context.Context, video string) error {
 	if err != nil {
 		return fmt.Errorf("inspect %s: %w", video, err)
 	}
-	var cfg audit.Config
-	c.auditable(f, &cfg)
+	cfg := inspect.Config{Source: f.Books(), Live: f.Topics.Live, Finals: f.Topics.Aggregations[:]}
 	i := inspection{Problems: st.Blocking}
-	if i.Inspection, err = audit.Inspect(ctx, cfg, video); err != nil {
+	if i.Inspection, err = inspect.Video(ctx, cfg, video); err != nil {
 		if len(i.Problems) > 0 {
 			err = fmt.Errorf("%w; %s: %s", err, i.Problems[0].What, i.Problems[0].Remedy)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/inspect"
 	"distributed-counter/counter/internal/status"
 )
 
@@ -50,7 +50,7 @@ func TestMistakesOfProducers(t *testing.T) {
 
 		time.Sleep(25 * time.Second)
 		for id, want := range map[string]int64{"dog": 1, "eel": 2, ids[0]: 2, ids[2]: 2, ids[3]: 2} {
-			var got audit.Inspection
+			var got inspect.Inspection
 			s.Must(json.Unmarshal([]byte(s.works("inspect -o json "+id)), &got))
 			if got.Published != want {
 				t.Errorf("%+q has %d likes, want %d", id, got.Published, want)

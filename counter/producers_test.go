@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/inspect"
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/tool"
@@ -66,7 +66,7 @@ func TestProducersOfTheManual(t *testing.T) {
 	})
 	records := r.ingested()
 	for _, p := range producers {
-		var got audit.Inspection
+		var got inspect.Inspection
 		if r.decode(&got, "inspect", p.video); records[p.video] != 2 || got.Published != p.want {
 			t.Errorf("%s: %d records count as %d likes, want 2 and %d", p.video, records[p.video], got.Published, p.want)
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/inspect"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
@@ -360,7 +360,7 @@ func (s *site) recount() {
 	}
 	s.like(1)
 	time.Sleep(20 * time.Second)
-	var got audit.Inspection
+	var got inspect.Inspection
 	s.await("inspect cat -o json", "all likes in final counts", func(status int, printed string) bool {
 		return status == exitGood && json.Unmarshal([]byte(printed), &got) == nil && got.Published >= s.sent
 	})

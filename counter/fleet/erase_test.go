@@ -87,7 +87,7 @@ func testErase(t *testing.T, random *rand.Rand) {
 				want++
 			}
 		}
-		if got, err := audit.Inspect(t.Context(), cfg, video); err != nil || got.Published != want || len(got.Disagreements) > 0 {
+		if got, err := s.inspect(video); err != nil || got.Published != want || len(got.Disagreements) > 0 {
 			t.Errorf("%s, erased until %v: %+v, %v; want %d likes", video, until[video], got, err, want)
 		}
 	}
@@ -113,7 +113,7 @@ func TestEraseLikeFromTheFuture(t *testing.T) {
 		if err := <-stopped; err != nil {
 			t.Fatal(err)
 		}
-		if got, err := audit.Inspect(t.Context(), s.audit(), "cat"); err != nil || got.Published != 1 {
+		if got, err := s.inspect("cat"); err != nil || got.Published != 1 {
 			t.Errorf("got %+v, %v; want only the one like that came after the erasure", got, err)
 		}
 	})

@@ -144,7 +144,7 @@ func (s *importSite) check() {
 		s.Errorf("audit: %+v, %v; want %d likes and no findings", r, err, s.likes)
 	}
 	for _, video := range []string{"v01", "v03"} {
-		if i, err := audit.Inspect(s.Context(), s.audit(), video); err != nil || i.Published != s.want[video] || len(i.Disagreements) > 0 {
+		if i, err := s.inspect(video); err != nil || i.Published != s.want[video] || len(i.Disagreements) > 0 {
 			s.Errorf("inspect: %+v, %v; want %d", i, err, s.want[video])
 		}
 	}

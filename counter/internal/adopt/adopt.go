@@ -117,7 +117,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if c.starts, err = kclient.CheckedOffsets(cl.List.Start(ctx, c.plan.topics...)); err != nil {
 		return nil, err
 	}
-	if c.plan.ends, err = cl.SettledEnds(ctx, c.plan.topics...); err != nil {
+	if c.plan.ends, err = cl.Books().AwaitTransactions(ctx, c.plan.topics...); err != nil {
 		return nil, err
 	}
 	c.plan.began = time.Now()
@@ -222,7 +222,7 @@ func noProcessors(ctx context.Context, cl *cluster.Cluster) error {
 // may arrive, but not those that can be in the totals already.
 func noCopying(ctx context.Context, cl *cluster.Cluster, plan *Adoption) error {
 	t := cl.Topics
-	ends, err := cl.SettledEnds(ctx, plan.topics...)
+	ends, err := cl.Books().AwaitTransactions(ctx, plan.topics...)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -111,7 +112,7 @@ func (c *copies) recount(ctx context.Context, p int32) (all int64, err error) {
 	var rows viewers.Rows
 	defer rows.Close()
 	r := reader.Range{Topic: topic, Partition: p, From: c.starts[topic][p].Offset, To: c.plan.ends[topic][p].Offset}
-	meter := viewers.NewMeter([]reader.Range{r}, func(done, all int64) {
+	meter := books.NewMeter([]reader.Range{r}, func(done, all int64) {
 		c.Progress("read", done, all, "records of a partition")
 	})
 	err = c.pairs.Read(ctx, r, meter, func(rec *kgo.Record) error {

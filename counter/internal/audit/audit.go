@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/kafka/kclient"
 )
@@ -101,21 +102,25 @@ type Sums struct {
 }
 
 type auditor struct {
-	cfg   Config
-	cl    *kgo.Client // the client that the field admin wraps
-	admin *kadm.Client
-	list  kclient.Lister
+	cfg    Config
+	source books.Source
 }
 
-// newAuditor returns an auditor. The caller must close the auditor's admin client.
+// newAuditor returns an auditor, which must be closed.
 func newAuditor(cfg Config) (*auditor, error) {
 	opts := []kgo.Opt{kgo.SeedBrokers(cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
 	cl, err := kclient.New(append(opts, cfg.Kafka...)...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
-	return &auditor{cfg, cl, kadm.NewClient(cl), kclient.ListerOf(cl)}, nil
+	t := cfg.Topics
+	return &auditor{cfg, books.Source{
+		Brokers: cfg.Brokers, Kafka: cfg.Kafka, List: kclient.ListerOf(cl),
+		Topics: books.Topics{Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog},
+	}}, nil
 }
+
+func (a *auditor) close() { a.source.List.Client.Close() }
 
 // planAttempts is how often an audit begins, if old records are deleted while it plans or reads.
 const planAttempts = 5
@@ -127,9 +132,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer a.admin.Close()
+	defer a.close()
 	var report *Report
-	err = a.whileSame(ctx, func() (err error) {
+	err = a.source.WhileSame(ctx, func() (err error) {
 		for range planAttempts {
 			if report, err = a.run(ctx); !errors.Is(err, kerr.OffsetOutOfRange) {
 				break
@@ -147,41 +152,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return report, nil
 }
 
-// whileSame runs an audit, and fails if one of the topics is replaced meanwhile. The audit may then have read a mixture
-// of old and new topics, so its findings would be false.
-func (a *auditor) whileSame(ctx context.Context, audit func() error, topics ...string) error {
-	before, err := a.topicIDs(ctx, topics)
-	if err != nil {
-		return err
-	}
-	err = audit()
-	after, failed := a.topicIDs(ctx, topics)
-	for _, topic := range topics {
-		if failed == nil && after[topic] != before[topic] {
-			return fmt.Errorf("topic %s was replaced during the audit, for example by counter resize: try again", topic)
-		}
-	}
-	return err
-}
-
-// topicIDs returns the ids that topics have now, which are zero for those that do not exist.
-func (a *auditor) topicIDs(ctx context.Context, topics []string) (map[string][16]byte, error) {
-	listed, err := kclient.LookUpTopics(ctx, a.cl, topics)
-	if err != nil {
-		return nil, err
-	}
-	ids := make(map[string][16]byte)
-	for _, topic := range listed {
-		if topic.Topic != nil {
-			ids[*topic.Topic] = topic.TopicID
-		}
-	}
-	return ids, nil
-}
-
 func (a *auditor) run(ctx context.Context) (*Report, error) {
 	began := time.Now()
-	c, err := a.cut(ctx)
+	c, err := a.source.Cut(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -201,18 +174,18 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err := a.explainJumps(ctx, r.ledger); err != nil {
 		return nil, err
 	}
-	for _, o := range c.owners {
-		for at, n := range o.pending {
-			r.ledger.pending([]byte(at.video), at.pane, n)
+	for _, o := range c.Owners {
+		for at, n := range o.Open {
+			r.ledger.pending([]byte(at.Video), at.Pane, n)
 		}
 	}
-	r.ledger.verdict(c.published)
+	r.ledger.verdict(c.Published)
 	r.deadLetters()
 	return r.report(began), nil
 }
 
 // recount returns a recount that forgets keys as the processors do.
-func (a *auditor) recount(ctx context.Context, c *cut, p *plan) (*recount, error) {
+func (a *auditor) recount(ctx context.Context, c *books.Cut, p *plan) (*recount, error) {
 	limits, err := a.keyLimits(ctx)
 	if err != nil {
 		return nil, err
@@ -232,14 +205,14 @@ func (r *recount) report(began time.Time) *Report {
 	l.sums.Videos = l.videos.len()
 	report := &Report{
 		Sums: l.sums, Share: int(l.mask) + 1, ByVideo: l.loose,
-		Findings: l.findings.count, List: l.findings.sorted(r.cut.pane), Took: time.Since(began),
+		Findings: l.findings.count, List: l.findings.sorted(r.cut.Pane), Took: time.Since(began),
 	}
 	if l.panes.from != record.Never {
 		report.From = r.start(l.panes.from)
 	}
 	to := l.panes.to
-	for i := range r.cut.owners {
-		to = min(to, r.cut.owners[i].pos.Published)
+	for i := range r.cut.Owners {
+		to = min(to, r.cut.Owners[i].Position.Published)
 	}
 	if to != record.Never {
 		report.To = r.start(to)
@@ -248,5 +221,5 @@ func (r *recount) report(began time.Time) *Report {
 }
 
 func (r *recount) start(pane int64) time.Time {
-	return time.UnixMilli(pane * r.cut.pane.Milliseconds()).UTC()
+	return time.UnixMilli(pane * r.cut.Pane.Milliseconds()).UTC()
 }

@@ -4,15 +4,15 @@
 // again with its idempotency key must not count again. Each record that is not a
 // like must have a dead letter.
 //
-// The audit is a second opinion, so it shares no code with the processor. It
-// reads records with the decoders of package record, which were written from
-// the documented formats.
+// The audit is a second opinion, so it uses none of the processor's logic. It
+// reads Kafka through package books, and records with the decoders of package
+// record, which were written from the documented formats.
 //
 // # A consistent cut
 //
 // The fleet goes on counting while it is audited. So the audit first decides
 // which likes must be in final counts by now, and which are open. This decision is
-// called the cut. Likes that come after the cut are ignored. The cut has three steps:
+// the [books.Cut]. Likes that come after the cut are ignored. The cut has three steps:
 //
 //  1. The newest position of each repartition partition states which panes are
 //     published. The final counts of these panes were committed with the position, or before it.
@@ -42,18 +42,4 @@
 // key only as long as processors keep it. So memory depends on the number of videos
 // and of remembered keys, not on the number of all likes. [Config.Videos] bounds both
 // numbers: if there are more videos or keys, only some of the videos are balanced.
-//
-// # Pairs
-//
-// [ReadBooks] needs no common instant, and waits for no window. It takes two cuts, and corrects for what lies between:
-//
-//  1. The totals: the changelog up to a position, and the open likes. Their cut is a set of ingestion offsets.
-//  2. The pairs, up to a position in each partition. Their cut is a set of marks. It comes later, and so has every
-//     sum that the totals have.
-//  3. The ingestion topic, from the first cut up to an end that is listed after both. A sum's offset shows whether it
-//     is in the total, and the mark of its transaction whether it is in the pairs. Those that are only in the pairs are
-//     added to the total.
-//  4. The changelog since the first cut, which shows the videos that were erased meanwhile.
-//
-// Rows and accounts are sorted on disk, so memory does not grow with the pairs or the videos.
 package audit

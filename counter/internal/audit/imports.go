@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 )
 
@@ -51,12 +50,12 @@ func (a *auditor) explainJumps(ctx context.Context, l *ledger) error {
 	if !l.jumped {
 		return nil
 	}
-	changelog, err := a.used(ctx, a.cfg.Topics.Changelog)
+	changelog, err := a.source.UsedRangesCutShort(ctx, a.cfg.Topics.Changelog)
 	if err != nil {
 		return err
 	}
 	for _, r := range changelog {
-		err := reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) error {
+		err := a.source.Read(ctx, r, func(rec *kgo.Record) error {
 			v := l.find(rec.Key)
 			if v == nil || !v.jumps.seen {
 				return nil

@@ -65,7 +65,7 @@ func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 		// [recount.elsewhere] needs the keys until the other partitions have been read as far. They may be
 		// a pane behind the previous record, and any time behind this one.
 		k.swept = k.newest
-		r.forget(k, func(_ keyHash, at int64) bool { return at < k.newest-r.window-r.cut.pane.Milliseconds() })
+		r.forget(k, func(_ keyHash, at int64) bool { return at < k.newest-r.window-r.cut.Pane.Milliseconds() })
 	}
 	k.newest = max(k.newest, at)
 	return repeats

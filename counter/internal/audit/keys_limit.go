@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 )
@@ -87,11 +87,7 @@ func (a *auditor) keyLimits(ctx context.Context) (limits map[int]int, err error)
 	}
 	limits = make(map[int]int)
 	read := make(map[int]bool)
-	for range cutAttempts {
-		if err = a.readKeyLimits(ctx, limits, read); !errors.Is(err, kerr.OffsetOutOfRange) {
-			break
-		}
-	}
+	err = books.RetryIfDeleted(func() error { return a.readKeyLimits(ctx, limits, read) })
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return nil, nil // the counts can be audited without the topic
 	}
@@ -102,7 +98,7 @@ func (a *auditor) keyLimits(ctx context.Context) (limits map[int]int, err error)
 // a minute, which can outdate the listed offsets. That fails only this partition, because a wide fleet may never have
 // a whole pass without a deletion.
 func (a *auditor) readKeyLimits(ctx context.Context, limits map[int]int, read map[int]bool) error {
-	ranges, err := a.offsets(ctx, a.cfg.Topics.Positions)
+	ranges, err := a.source.RangesCutShort(ctx, a.cfg.Topics.Positions)
 	if err != nil {
 		return err
 	}
@@ -111,8 +107,7 @@ func (a *auditor) readKeyLimits(ctx context.Context, limits map[int]int, read ma
 		if read[p] {
 			continue
 		}
-		last, err := reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r,
-			func(rec *kgo.Record) bool { return record.IsPosition(rec.Key) })
+		last, err := a.source.LastPosition(ctx, r, nil)
 		if bad := (*reader.UnreadableError)(nil); err != nil && !errors.As(err, &bad) {
 			if !errors.Is(err, kerr.OffsetOutOfRange) {
 				return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/internal/format/record"
 )
 
@@ -16,7 +17,7 @@ const keyWindow = 10 * time.Minute
 
 // keyedRecount returns a recount of two ingestion partitions that has read nothing yet.
 func keyedRecount(videos int) *recount {
-	c := &cut{pane: time.Minute, owners: make([]owner, 1)}
+	c := &books.Cut{Pane: time.Minute, Owners: make([]books.Owner, 1)}
 	p := &plan{panes: everything}
 	r := newRecount(c, p, &Config{Keys: keyWindow, Videos: videos})
 	r.keys = make([]keys, 2)

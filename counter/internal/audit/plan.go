@@ -9,8 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 )
@@ -30,24 +32,25 @@ const clockSlack = 10 * time.Minute
 
 // plan finds the panes whose records are all still in Kafka, and the offsets of
 // those records.
-func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
+func (a *auditor) plan(ctx context.Context, c *books.Cut) (*plan, error) {
 	p := &plan{panes: span{record.Never, math.MaxInt64}}
 	var err error
-	if p.ingestion, err = a.offsets(ctx, a.cfg.Topics.Ingestion); err != nil {
+	// PARTITION has read only what no open transaction hides, so these ranges have all likes of the cut.
+	if p.ingestion, err = a.source.RangesCutShort(ctx, a.cfg.Topics.Ingestion); err != nil {
 		return nil, err
 	}
 	// Tasks share these partitions, so one's open transaction can hide what another had committed at the cut.
-	if p.dead, err = a.settled(ctx, a.cfg.Topics.Dead); err != nil {
+	if p.dead, err = a.source.Ranges(ctx, a.cfg.Topics.Dead); err != nil {
 		return nil, err
 	}
 	for w, topic := range a.cfg.Topics.Finals {
-		if p.finals[w], err = a.settled(ctx, topic); err != nil {
+		if p.finals[w], err = a.source.Ranges(ctx, topic); err != nil {
 			return nil, err
 		}
 	}
 	for i := range p.ingestion {
 		r := &p.ingestion[i]
-		_, high := c.bounds(int32(i))
+		_, high := c.Bounds(int32(i))
 		high = max(min(high, r.To), r.From)
 		p.waiting += r.To - high
 		r.To = high
@@ -57,15 +60,15 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 		return nil, err
 	}
 	if !a.cfg.Since.IsZero() {
-		p.begin(record.Pane(a.cfg.Since.UnixMilli()-1, c.pane.Milliseconds()) + 1)
+		p.begin(record.Pane(a.cfg.Since.UnixMilli()-1, c.Pane.Milliseconds()) + 1)
 	}
 	if !a.cfg.Until.IsZero() {
-		p.panes.to = record.First(record.Pane(a.cfg.Until.UnixMilli(), c.pane.Milliseconds()), longest)
+		p.panes.to = record.First(record.Pane(a.cfg.Until.UnixMilli(), c.Pane.Milliseconds()), longest)
 		p.later = true
 	}
 	final := p.panes.to
-	for i := range c.owners {
-		final = min(final, c.owners[i].pos.Published)
+	for i := range c.Owners {
+		final = min(final, c.Owners[i].Position.Published)
 	}
 	if p.panes.from >= final && p.panes.from != record.Never {
 		return nil, errors.New("the period to audit must contain a whole ten-pane window that is closed " +
@@ -80,7 +83,7 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 // checkUntrimmed returns kerr.OffsetOutOfRange if a trim has moved the start of a narrowed range since the ranges were
 // listed. The search by time would then have skipped likes that the plan's panes need.
 func (a *auditor) checkUntrimmed(ctx context.Context, listed, narrowed []reader.Range) error {
-	now, err := a.offsets(ctx, a.cfg.Topics.Ingestion)
+	now, err := a.source.RangesCutShort(ctx, a.cfg.Topics.Ingestion)
 	for i, r := range now[:min(len(now), len(listed))] {
 		if r.From > listed[i].From && r.From >= narrowed[i].From {
 			return fmt.Errorf("old likes of %s were deleted during the audit: %w", r.Topic, kerr.OffsetOutOfRange)
@@ -97,28 +100,28 @@ func (p *plan) begin(pane int64) {
 }
 
 // kept removes from the plan the panes that have lost any record to retention.
-func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
+func (a *auditor) kept(ctx context.Context, c *books.Cut, p *plan) error {
 	ranges := append([]reader.Range(nil), p.ingestion...)
 	for _, finals := range p.finals {
 		ranges = append(ranges, finals...)
 	}
 	// A trim leaves one old record, which may be a transaction's marker. Readers skip those, but this search does not.
-	oldest, _ := a.list.Since(ctx, 0, a.cfg.Topics.Ingestion) // without an answer, the first like is read
+	oldest, _ := a.source.List.Since(ctx, 0, a.cfg.Topics.Ingestion) // without an answer, the first like is read
 	var trims map[Start]time.Time
 	if a.cfg.Trims != nil {
-		trims = a.cfg.Trims(ctx, a.admin)
+		trims = a.cfg.Trims(ctx, kadm.NewClient(a.source.List.Client))
 	}
 	for _, r := range ranges {
 		if r.From == 0 {
 			continue
 		}
 		if counted, ok := trims[Start{r.Partition, r.From}]; ok && r.Topic == a.cfg.Topics.Ingestion {
-			p.begin(record.Pane(counted.Add(a.cfg.Keys).UnixMilli(), c.pane.Milliseconds()) + 1)
+			p.begin(record.Pane(counted.Add(a.cfg.Keys).UnixMilli(), c.Pane.Milliseconds()) + 1)
 			p.ingestion[r.Partition].From = min(r.From+1, r.To) // the first like was counted by then too
 			continue
 		}
 		if o, ok := oldest.Lookup(r.Topic, r.Partition); ok && o.Err == nil && o.Offset == r.From && o.Timestamp > 0 {
-			p.begin(record.Pane(o.Timestamp+a.cfg.Keys.Milliseconds(), c.pane.Milliseconds()) + 1)
+			p.begin(record.Pane(o.Timestamp+a.cfg.Keys.Milliseconds(), c.Pane.Milliseconds()) + 1)
 			continue
 		}
 		first := reader.Open(a.cfg.Kafka, a.cfg.Brokers, r)
@@ -128,7 +131,7 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 		}
 		first.Close()
 		if errors.Is(err, io.EOF) {
-			p.begin(record.Pane(time.Now().UnixMilli(), c.pane.Milliseconds())) // no record of the range is left
+			p.begin(record.Pane(time.Now().UnixMilli(), c.Pane.Milliseconds())) // no record of the range is left
 			continue
 		}
 		if err != nil {
@@ -146,15 +149,15 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 			// pane, because partitions publish the same pane at slightly different times.
 			at = f.End.UnixMilli()
 		}
-		p.begin(record.Pane(at, c.pane.Milliseconds()) + 1)
+		p.begin(record.Pane(at, c.Pane.Milliseconds()) + 1)
 	}
 	return nil
 }
 
 // narrow leaves out records that cannot belong to the panes of the plan.
-func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
+func (a *auditor) narrow(ctx context.Context, c *books.Cut, p *plan) error {
 	if p.panes.from != record.Never {
-		begin := time.UnixMilli(p.panes.from * c.pane.Milliseconds())
+		begin := time.UnixMilli(p.panes.from * c.Pane.Milliseconds())
 		// An audited like may repeat the idempotency key of an earlier record. A keyLimit counts whole slices.
 		begin = begin.Add(-a.cfg.Keys - 2*a.cfg.Keys/keySlices)
 		if err := a.from(ctx, p.ingestion, begin); err != nil {
@@ -172,8 +175,8 @@ func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 	if p.panes.to == math.MaxInt64 || a.cfg.Topics.Pairs != "" {
 		return nil
 	}
-	end := time.UnixMilli(p.panes.to * c.pane.Milliseconds()).Add(clockSlack)
-	after, err := a.list.Since(ctx, end.UnixMilli(), a.cfg.Topics.Ingestion)
+	end := time.UnixMilli(p.panes.to * c.Pane.Milliseconds()).Add(clockSlack)
+	after, err := a.source.List.Since(ctx, end.UnixMilli(), a.cfg.Topics.Ingestion)
 	for i := range p.ingestion {
 		if o, ok := after.Lookup(a.cfg.Topics.Ingestion, int32(i)); ok && o.Err == nil {
 			p.ingestion[i].To = max(min(p.ingestion[i].To, o.Offset), p.ingestion[i].From)
@@ -188,7 +191,7 @@ func (a *auditor) from(ctx context.Context, ranges []reader.Range, at time.Time)
 		return nil
 	}
 	topic := ranges[0].Topic
-	offsets, err := a.list.Since(ctx, at.UnixMilli(), topic)
+	offsets, err := a.source.List.Since(ctx, at.UnixMilli(), topic)
 	for i := range ranges {
 		if o, ok := offsets.Lookup(topic, int32(i)); ok && o.Err == nil {
 			ranges[i].From = min(max(ranges[i].From, o.Offset), ranges[i].To)

@@ -3,19 +3,18 @@ package audit
 import (
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
 // Each partition deletes its old positions just as the audit first reads it, and there are more of them than attempts.
 func TestKeyLimitsSurviveADeletionInEachPartition(t *testing.T) {
-	const topic, partitions = "positions", cutAttempts + 2
+	const topic, partitions = "positions", books.Attempts + 2
 	kafka := kafkatest.Start(t, kfake.SeedTopics(partitions, topic))
 	cl := kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	for p := range int32(partitions) {
@@ -41,7 +40,11 @@ func TestKeyLimitsSurviveADeletionInEachPartition(t *testing.T) {
 		return resp, nil, true
 	})
 	cfg := Config{Brokers: kafka.ListenAddrs(), Kafka: kafka.ClientOptions(), Topics: Topics{Positions: topic}}
-	a := &auditor{cfg, cl, kadm.NewClient(cl), kclient.ListerOf(cl)}
+	a, err := newAuditor(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.close()
 	if limits, err := a.keyLimits(t.Context()); err != nil || len(limits) != partitions {
 		t.Errorf("got the limits %v and the error %v, want a limit for each of %d partitions", limits, err, partitions)
 	}

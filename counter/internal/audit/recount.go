@@ -10,13 +10,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 )
 
 // recount reads the likes and the final counts, and compares them in a [ledger].
 type recount struct {
-	cut    *cut
+	cut    *books.Cut
 	plan   *plan
 	ledger *ledger
 	low    []int64 // by ingestion partition: the processors have handled all likes before this offset
@@ -28,7 +29,7 @@ type recount struct {
 	window   int64 // how long keys are remembered, in ms
 }
 
-func newRecount(c *cut, p *plan, cfg *Config) *recount {
+func newRecount(c *books.Cut, p *plan, cfg *Config) *recount {
 	r := &recount{
 		cut: c, plan: p, ledger: newLedger(p.panes, p.earlier, p.later, cfg.Videos),
 		dead: make([]letters, len(p.ingestion)),
@@ -37,7 +38,7 @@ func newRecount(c *cut, p *plan, cfg *Config) *recount {
 	r.ledger.imports = true
 	r.ledger.sums.Waiting = p.waiting
 	for i := range p.ingestion {
-		low, _ := c.bounds(int32(i))
+		low, _ := c.Bounds(int32(i))
 		r.low = append(r.low, min(low, p.ingestion[i].To))
 	}
 	return r
@@ -78,7 +79,7 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 	reported := time.Now()
 	for left := streams; len(left) > 0; {
 		i, until := next(left)
-		n, err := left[i].advance(ctx, until+r.cut.pane.Milliseconds())
+		n, err := left[i].advance(ctx, until+r.cut.Pane.Milliseconds())
 		done += n
 		var bad *reader.UnreadableError
 		switch {
@@ -162,7 +163,7 @@ func (r *recount) like(rec *kgo.Record) (int64, error) {
 	likes := record.Likes(rec)
 	repeats := r.repeats(rec, likes)
 	if rec.Offset >= r.low[rec.Partition] &&
-		(likes == 0 || rec.Offset >= r.cut.summed(string(rec.Value), rec.Partition)) {
+		(likes == 0 || rec.Offset >= r.cut.Summed(string(rec.Value), rec.Partition)) {
 		r.ledger.sums.Waiting++
 		return at, nil
 	}
@@ -183,7 +184,7 @@ func (r *recount) like(rec *kgo.Record) (int64, error) {
 	if r.ledger.loose {
 		earliest = min(own, at-maxAhead.Milliseconds())
 	}
-	pane := r.cut.pane.Milliseconds()
+	pane := r.cut.Pane.Milliseconds()
 	if r.ledger.panes.has(record.Pane(at, pane)) && r.elsewhere(rec) {
 		r.ledger.findings.add(Finding{What: KeyTwice, Video: string(rec.Value), By: likes, pane: record.Never})
 	}
@@ -201,12 +202,12 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 		r.ledger.sums.Foreign++ // if this is a damaged final count, the audit reports its likes as missing
 		return math.MinInt64, nil
 	}
-	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())
-	if r.cut.published(f.Video, first+windows[window].panes-1) { // skip counts published after the snapshot r.cut
+	first := record.Pane(f.Start.UnixMilli(), r.cut.Pane.Milliseconds())
+	if r.cut.Published(f.Video, first+windows[window].panes-1) { // skip counts published after the snapshot r.cut
 		r.ledger.final(&f, window, first)
 	}
 	if window > 0 {
-		return f.End.Add(2 * r.cut.pane).UnixMilli(), nil // after its panes, or each would need a balance meanwhile
+		return f.End.Add(2 * r.cut.Pane).UnixMilli(), nil // after its panes, or each would need a balance meanwhile
 	}
 	return f.End.UnixMilli(), nil
 }

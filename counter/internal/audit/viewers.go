@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/internal/format/record"
 )
 
@@ -25,15 +26,15 @@ type ViewersReport struct {
 	List     []Finding     `json:"list"` // the first thousand findings
 	Took     time.Duration `json:"took_ns"`
 
-	balance       Balance
+	balance       books.Balance
 	contradiction error
 	misplacement  error
 }
 
 // BalanceOf returns the balance of the videos in a report.
-func BalanceOf(r *ViewersReport) *Balance { return &r.balance }
+func BalanceOf(r *ViewersReport) *books.Balance { return &r.balance }
 
-// ContradictionOf returns what [Books.Contradiction] does.
+// ContradictionOf returns what [books.Books.Contradiction] does.
 func ContradictionOf(r *ViewersReport) error { return r.contradiction }
 
 // MisplacementOf returns an error with the remedy if some pairs are [Misplaced].
@@ -43,17 +44,27 @@ func MisplacementOf(r *ViewersReport) error { return r.misplacement }
 // It changes nothing, and ignores Config.Since and Config.Until. An error means that there is no result.
 func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 	began := time.Now()
-	b, err := ReadBooks(ctx, cfg, nil)
+	a, err := newAuditor(cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer a.close()
+	var found, undecided findings
+	b, err := books.Read(ctx, a.source, books.Options{
+		Pairs: cfg.Topics.Pairs, Progress: cfg.Progress, OnFault: func(f books.Fault) { found.add(findingOf(f)) },
+	})
 	if err != nil {
 		return nil, err
 	}
 	defer b.Close()
-	var undecided findings
-	r := &b.report
-	err = b.Each(func(a Account) error {
+	r := &ViewersReport{
+		Pairs: b.Pairs, Viewers: b.Viewers, Foreign: b.Foreign,
+		contradiction: b.Contradiction(), misplacement: b.Misplacement(),
+	}
+	err = b.Each(func(a books.Account) error {
 		r.Videos++
 		r.balance.Add(a)
-		differs, list := Finding{What: PairsOff, Video: a.Video, By: b.Off(a), pane: record.Never}, &b.findings
+		differs, list := Finding{What: PairsOff, Video: a.Video, By: b.Off(a), pane: record.Never}, &found
 		if !b.Recorded && differs.By == 0 {
 			differs.By, list = a.Total-a.Pairs, &undecided
 		}
@@ -71,6 +82,17 @@ func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 		return nil, err
 	}
 	r.Undecided, r.UndecidedList = int64(undecided.count), undecided.sorted(0)
-	r.Findings, r.List, r.Took = b.findings.count, b.findings.sorted(0), time.Since(began)
+	r.Findings, r.List, r.Took = found.count, found.sorted(0), time.Since(began)
 	return r, nil
+}
+
+func findingOf(f books.Fault) Finding {
+	switch f.Kind {
+	case books.PositionOff:
+		return Finding{What: PositionOff, Video: f.Where, By: f.By, pane: record.Never}
+	case books.TallyOff:
+		return Finding{What: TallyOff, Viewer: f.Where, By: f.By, pane: record.Never}
+	default:
+		return Finding{What: Misplaced, Viewer: f.Where, By: f.By, pane: record.Never}
+	}
 }

@@ -23,11 +23,10 @@ import (
 	"math/big"
 	"time"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
-	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
@@ -85,10 +84,15 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	w := bufio.NewWriterSize(io.MultiWriter(to, h), 256<<10)
 	header, _ := json.Marshal(s.Header) // no field can fail
 	fmt.Fprintf(w, "%s\t%d\t%s\n", magic, version, header)
-	b, err := repair.ReadBooks(ctx, c, t, func(p record.ViewerRow) error {
-		s.Pairs++
-		c.Progress("wrote", s.Pairs, 0, "pairs")
-		return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
+	var stuck error
+	b, err := c.ReadBooks(ctx, books.Options{
+		Pairs: t.PairsTopic(),
+		OnPair: func(p record.ViewerRow) error {
+			s.Pairs++
+			c.Progress("wrote", s.Pairs, 0, "pairs")
+			return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
+		},
+		DespiteStuck: func(err error) { stuck = err },
 	})
 	if err != nil {
 		return nil, err
@@ -106,7 +110,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	} else if last.ID() != parcels.LastEntry(before).ID() {
 		s.warnf("a restore or a forced repair has run meanwhile, so pairs may be missing: try again")
 	}
-	if err := s.writeOthers(ctx, c, t, b, w); err != nil {
+	if err := s.writeOthers(ctx, c, t, b, stuck, w); err != nil {
 		return nil, err
 	}
 	s.setDigest(h)
@@ -142,12 +146,13 @@ func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topi
 	return positions, err
 }
 
+// writeOthers writes the other likes, and compares the shares with the pairs, unless a transaction is stuck.
 func (s *Summary) writeOthers(
-	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, b *audit.Books, w *bufio.Writer,
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, b *books.Books, stuck error, w *bufio.Writer,
 ) error {
 	var differ int64
-	var balance audit.Balance
-	err := b.Each(func(a audit.Account) (err error) {
+	var balance books.Balance
+	err := b.Each(func(a books.Account) (err error) {
 		if a.Erased {
 			return nil
 		}
@@ -164,12 +169,14 @@ func (s *Summary) writeOthers(
 	switch {
 	case b.Contradiction() != nil:
 		s.warnf("%v", b.Contradiction())
+	case stuck != nil: // it explains any difference, and the remedies below would do harm
+		s.warnf("the newest pairs and likes may be missing: %v", stuck)
 	case differ == 0:
 	case t == nil:
 		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
 			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Likes)
 	case balance.Lost():
-		s.warnf("%s: %s", balance.Loss(), audit.BringPairsBack)
+		s.warnf("%s: %s", balance.Loss(), books.BringPairsBack)
 	default:
 		s.warnf(`the viewers' share differs from the pairs for %s: see "counter audit --viewers"`,
 			terminal.Count(differ, "video[s]"))

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
@@ -55,7 +55,7 @@ func (f *File) Survey(ctx context.Context, c *cluster.Cluster) (*Survey, error) 
 	if t == nil {
 		return new(Survey), err
 	}
-	b, err := repair.ReadBooks(ctx, c, t, nil)
+	b, err := c.ReadBooks(ctx, books.Options{Pairs: t.PairsTopic()})
 	if err != nil {
 		return nil, err
 	}
@@ -77,20 +77,20 @@ func (f *File) Survey(ctx context.Context, c *cluster.Cluster) (*Survey, error) 
 }
 
 // compare enters each video that has pairs in the file.
-func (f *File) compare(ctx context.Context, b *audit.Books, s *Survey) error {
+func (f *File) compare(ctx context.Context, b *books.Books, s *Survey) error {
 	var saved pairfile.Tally
 	defer saved.Close()
 	if err := f.eachPair(func(r pairs.Row) error { return cmp.Or(saved.Add(r.Video), ctx.Err()) }); err != nil {
 		return err
 	}
-	return b.Join(saved.Each, func(a audit.Account, paired int64) error {
+	return b.Join(saved.Each, func(a books.Account, paired int64) error {
 		s.add(a, paired)
 		return nil
 	})
 }
 
 // add enters a video, with its pairs in the backup.
-func (s *Survey) add(a audit.Account, paired int64) {
+func (s *Survey) add(a books.Account, paired int64) {
 	s.Unmatched.Add(a, paired)
 	n := paired - max(a.Pairs, a.Share)
 	if n <= 0 || a.WasErased {

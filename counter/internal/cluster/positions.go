@@ -29,9 +29,7 @@ func Versioned(value []byte) bool { return len(value) > 0 && value[0] >= 1 && va
 func LastPosition[P any](
 	ctx context.Context, c *Cluster, r reader.Range, parse func([]byte) (P, error),
 ) (*P, *kgo.Record, error) {
-	rec, err := c.Last(ctx, r, func(rec *kgo.Record) bool {
-		return string(rec.Key) == window.PositionKey && Versioned(rec.Value)
-	})
+	rec, err := c.Books().LastPosition(ctx, r, Versioned)
 	if err != nil || rec == nil {
 		return nil, nil, err
 	}
@@ -44,11 +42,11 @@ func LastPosition[P any](
 
 // Position returns the newest position of a repartition partition, or nil if there is none.
 func (c *Cluster) Position(ctx context.Context, partition int32) (*window.Position, error) {
-	b, err := c.Bounds(ctx, c.Topics.Changelog)
+	r, err := c.Books().RangeCutShort(ctx, c.Topics.Changelog, partition)
 	if err != nil {
 		return nil, err
 	}
-	pos, _, err := LastPosition(ctx, c, b.Readable(c.Topics.Changelog, partition), window.ParsePosition)
+	pos, _, err := LastPosition(ctx, c, r, window.ParsePosition)
 	return pos, err
 }
 

@@ -127,6 +127,6 @@ func (c *Cluster) AwaitPublished(ctx context.Context, partition int32, soFar *Li
 
 // AwaitSums waits until the sums that VIEWER has committed are not hidden behind another task's transaction.
 func (c *Cluster) AwaitSums(ctx context.Context) error {
-	_, err := c.SettledEnds(ctx, c.Topics.Ingestion)
+	_, err := c.Books().AwaitTransactions(ctx, c.Topics.Ingestion)
 	return err
 }

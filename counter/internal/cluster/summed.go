@@ -29,17 +29,17 @@ func (c *Cluster) AwaitSummed(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
 	}
-	ends, err := c.SettledEnds(ctx, topic)
+	ends, err := c.Books().AwaitTransactions(ctx, topic)
 	if err != nil {
 		return err
 	}
 	for _, p := range slices.Sorted(maps.Keys(ends[topic])) {
 		err := c.Await(ctx, c.Group, ErrStopped, ends[topic][p], func() (int64, error) {
-			b, err := c.Bounds(ctx, c.Topics.Positions)
+			r, err := c.Books().RangeCutShort(ctx, c.Topics.Positions, p)
 			if err != nil {
 				return 0, err
 			}
-			pos, _, err := LastPosition(ctx, c, b.Readable(c.Topics.Positions, p), window.ParseIngestionPosition)
+			pos, _, err := LastPosition(ctx, c, r, window.ParseIngestionPosition)
 			if pos == nil || pos.From != listed[topic].ID || pos.Resuming {
 				return 0, UnlessDeleted(err)
 			}
@@ -49,7 +49,7 @@ func (c *Cluster) AwaitSummed(ctx context.Context) error {
 			return err
 		}
 	}
-	_, err = c.SettledEnds(ctx, c.Topics.Repartition)
+	_, err = c.Books().AwaitTransactions(ctx, c.Topics.Repartition)
 	return err
 }
 

@@ -94,9 +94,8 @@ func unknown(ctx context.Context, c *cluster.Cluster, partition int32, videos []
 		missing[v] = true
 	}
 	for _, topic := range []string{c.Topics.Changelog, c.Topics.Live} {
-		b, err := c.Bounds(ctx, topic)
+		r, err := c.Books().RangeCutShort(ctx, topic, partition)
 		if err == nil {
-			r := b.Readable(topic, partition)
 			_, err = c.Last(ctx, r, func(rec *kgo.Record) bool {
 				delete(missing, string(rec.Key))
 				return len(missing) == 0

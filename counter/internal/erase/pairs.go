@@ -117,7 +117,7 @@ func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do fun
 
 // purge closes videos, waits until their pairs are gone, and returns the videos that had some.
 func purge(ctx context.Context, t *viewers.Topics, videos []string) (map[string]bool, error) {
-	from, err := t.Committed(ctx)
+	from, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func everywhere(t *viewers.Topics, op pairs.Op, videos []string) (records []*kgo
 func removedSince(
 	ctx context.Context, t *viewers.Topics, from []reader.Range, videos []string,
 ) (map[string]bool, error) {
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return nil, err
 	}

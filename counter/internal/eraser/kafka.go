@@ -86,7 +86,8 @@ func (k *kafka) read(ctx context.Context) (*Queue, error) {
 	if err != nil {
 		return nil, err
 	}
-	ranges, err := k.c.Ranges(ctx, topic.Topic, len(topic.Partitions))
+	// The eraser reads again soon, and must not wait for what a stranger hides.
+	ranges, err := k.c.RangesCutShort(ctx, topic.Topic, len(topic.Partitions))
 	if err != nil {
 		return nil, err
 	}

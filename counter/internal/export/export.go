@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/spool"
@@ -40,19 +40,14 @@ func (t *Totals) Each(see func(video []byte, total int64) error) error {
 // Close releases the temporary file.
 func (t *Totals) Close() { t.sorter.Close() }
 
-const (
-	maxRounds     = 100    // each round reads what was written during the one before
-	progressEvery = 50_000 // offsets
-)
-
 // Read reads the changelog. It fails if the totals cannot be known exactly.
 func Read(ctx context.Context, c *cluster.Cluster, progress func(done, all int64)) (_ *Totals, err error) {
-	t, r := new(Totals), source{Cluster: c, progress: progress}
+	t, r := new(Totals), source{Cluster: c}
 	if r.layout, err = r.look(ctx); err != nil {
 		return nil, err
 	}
 	t.snapshot = newSnapshot(c.Topics.Changelog, r.layout.id, r.layout.owners, r.layout.partitions, &t.sorter)
-	if err = r.readWhole(ctx, t.snapshot); err == nil {
+	if err = r.readWhole(ctx, t.snapshot, progress); err == nil {
 		t.cut, err = t.snapshot.cut()
 	}
 	if err != nil {
@@ -66,9 +61,7 @@ func Read(ctx context.Context, c *cluster.Cluster, progress func(done, all int64
 // source is the changelog in Kafka.
 type source struct {
 	*cluster.Cluster
-	progress func(done, all int64) // gets the offsets read so far, and those known to exist
-	layout   layout
-	done     int64 // offsets read
+	layout layout
 }
 
 // layout is what must not change while the changelog is read.
@@ -110,63 +103,24 @@ func (r *source) unchanged(ctx context.Context) error {
 	return err
 }
 
-// readWhole reads all partitions to their ends, again and again until they are whole.
-func (r *source) readWhole(ctx context.Context, s *snapshot) error {
-	for range maxRounds {
-		whole, err := r.readRound(ctx, s)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if changed := r.unchanged(ctx); changed != nil { // it explains a failed round, too
-			return changed
-		}
-		if err != nil || whole {
-			return err
-		}
+// readWhole reads all partitions together, so that their ends are those of one moment.
+func (r *source) readWhole(ctx context.Context, s *snapshot, progress func(done, all int64)) error {
+	topic := r.Topics.Changelog
+	ranges, err := r.RangesCutShort(ctx, topic, r.layout.partitions)
+	if err == nil {
+		from := r.Books()
+		from.Intact, from.Meter = true, books.NewMeter(ranges, progress)
+		err = books.CatchUp(ctx, from, topic, books.Bookmarks(len(ranges)), s.add)
 	}
-	return fmt.Errorf("topic %s is compacted faster than it can be read: raise its min.compaction.lag.ms", r.Topics.Changelog)
-}
-
-func (r *source) readRound(ctx context.Context, s *snapshot) (whole bool, err error) {
-	ranges, all, err := r.unread(ctx, s)
-	if err != nil {
-		return false, err
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
-	whole = true
-	for p, unread := range ranges {
-		at := unread.From
-		err := reader.AllIntact(ctx, r.Kafka, r.Brokers, unread, func(rec *kgo.Record) error {
-			if rec.Offset >= at+progressEvery {
-				at = rec.Offset
-				r.progress(r.done+at-unread.From, all)
-			}
-			return s.add(rec)
-		})
-		if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
-			return false, fmt.Errorf("%w: let another replica lead the partition; if there is none, follow the remedy in the processors' log", err)
-		}
-		if err != nil {
-			return false, err
-		}
-		r.done += unread.To - unread.From
-		whole = s.readTo(p, unread.To) && whole
+	if changed := r.unchanged(ctx); changed != nil { // it explains a failure, too
+		return changed
 	}
-	return whole, nil
-}
-
-// unread returns each partition's range up to its last stable offset, and the number of offsets, read or not.
-func (r *source) unread(ctx context.Context, s *snapshot) (ranges []reader.Range, all int64, err error) {
-	if ranges, err = r.Ranges(ctx, r.Topics.Changelog, len(s.partitions)); err != nil {
-		return nil, 0, err
+	if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
+		return fmt.Errorf("%w: let another replica lead the partition; "+
+			"if there is none, follow the remedy in the processors' log", err)
 	}
-	all = r.done
-	for i, p := range s.partitions {
-		unread := &ranges[i]
-		if unread.To < p.next {
-			return nil, 0, fmt.Errorf("%s/%d has lost its end while it was read: try again", unread.Topic, i)
-		}
-		unread.From = max(p.next, unread.From)
-		all += unread.To - unread.From
-	}
-	return ranges, all, nil
+	return err
 }

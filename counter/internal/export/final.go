@@ -69,7 +69,8 @@ func LacksImportedPairs(ctx context.Context, c *cluster.Cluster) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	ranges, err := c.Ranges(ctx, c.Topics.Repartition, len(positions))
+	// A stuck transaction must not keep an export from reading the changelog.
+	ranges, err := c.RangesCutShort(ctx, c.Topics.Repartition, len(positions))
 	if err != nil {
 		return false, err
 	}

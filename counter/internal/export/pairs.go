@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/reader"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
@@ -65,13 +65,13 @@ func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all i
 			s.Close()
 		}
 	}()
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return nil, err
 	}
-	m := viewers.NewMeter(ranges, progress)
+	m := books.NewMeter(ranges, progress)
 	for p, r := range ranges {
-		if s.State[p], err = readPairsOf(ctx, t, r, &s.rows, m); err != nil {
+		if s.State[p], err = readPairsOf(ctx, t, r.Partition, &s.rows, m); err != nil {
 			return nil, err
 		}
 	}
@@ -82,46 +82,26 @@ func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all i
 	if now == nil || now.Likes.ID != t.Likes.ID || len(now.Likes.Partitions) != len(ranges) {
 		return nil, fmt.Errorf("topic %s was replaced or got more partitions while it was read: try again", t.Pairs.Likes)
 	}
-	return s, t.Settled(s.State, len(ranges))
+	return s, t.CheckSpread(s.State, len(ranges))
 }
 
 // readPairsOf reads the pairs of a partition, and returns the position that they belong to.
-//
-// Where offsets are missing, compaction may have removed a row in favor of one beyond the end of the range. That one
-// lies before any end that is listed afterwards, so reading goes on until a range has no gap.
 func readPairsOf(
-	ctx context.Context, t *viewers.Topics, r reader.Range, to *viewers.Rows, m *viewers.Meter,
+	ctx context.Context, t *viewers.Topics, partition int32, to *viewers.Rows, m *books.Meter,
 ) (pos *pairs.Position, _ error) {
 	// A resize leaves tombstones, which must not hide the rows in their new partitions.
 	owned := func(row pairs.Row) bool {
-		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition
+		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == partition
 	}
 	var unusable error // of the last position; a later one ends a refill, or replaces a foreign record
-	for range maxRounds {
-		next, gap := r.From, false
-		err := t.Read(ctx, r, m, func(rec *kgo.Record) error {
-			if gap, next = gap || rec.Offset > next, rec.Offset+1; !viewers.IsPosition(rec) {
-				return to.Take(rec, owned)
-			}
-			pos, unusable = viewers.ParsePosition(rec)
-			if errors.Is(unusable, pairs.ErrNewer) {
-				return unusable
-			}
-			if unusable == nil {
-				next++ // a position ends its transaction, so the marker follows
-			}
-			return nil
-		})
-		if err != nil || unusable != nil || !gap && next >= r.To {
-			return pos, cmp.Or(err, unusable)
+	err := t.ReadWhole(ctx, partition, m, func(rec *kgo.Record) error {
+		if !viewers.IsPosition(rec) {
+			return to.Take(rec, owned)
 		}
-		now, err := t.Committed(ctx)
-		if err != nil {
-			return nil, err
+		if pos, unusable = viewers.ParsePosition(rec); errors.Is(unusable, pairs.ErrNewer) {
+			return unusable
 		}
-		if r.From, r.To = r.To, now[r.Partition].To; r.To < r.From {
-			return nil, fmt.Errorf("%s/%d has lost its end while it was read: try again", r.Topic, r.Partition)
-		}
-	}
-	return nil, fmt.Errorf("topic %s is compacted faster than it can be read: raise its min.compaction.lag.ms", r.Topic)
+		return nil
+	})
+	return pos, cmp.Or(err, unusable)
 }

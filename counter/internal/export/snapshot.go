@@ -31,34 +31,24 @@ const (
 
 // snapshot turns the records of a changelog into the totals at one instant. It performs no I/O.
 type snapshot struct {
-	changelog  string
-	id         window.TopicID
-	owners     int // counts are kept in this many partitions; Kafka's tools may have added more
-	partitions []partition
-	videos     sorter
-	value      []byte
+	changelog string
+	id        window.TopicID
+	owners    int                // counts are kept in this many partitions; Kafka's tools may have added more
+	positions []*window.Position // the last of each partition, or nil
+	videos    sorter
+	value     []byte
 
 	newest     likes.Pane // of all videos
 	unreadable bool       // some video has had an unreadable record
 }
 
-// partition is what has been read of a changelog partition.
-type partition struct {
-	position *window.Position
-	next     int64 // the first offset that is not accounted for
-	gap      bool  // an offset was missing since the last call of readTo
-}
-
 func newSnapshot(changelog string, id window.TopicID, owners, partitions int, videos sorter) *snapshot {
-	return &snapshot{changelog: changelog, id: id, owners: owners, partitions: make([]partition, partitions),
+	return &snapshot{changelog: changelog, id: id, owners: owners, positions: make([]*window.Position, partitions),
 		videos: videos, newest: likes.Never}
 }
 
 // add takes the next committed record of a partition.
 func (s *snapshot) add(rec *kgo.Record) error {
-	p := &s.partitions[rec.Partition]
-	p.gap = p.gap || rec.Offset > p.next
-	p.next = rec.Offset + 1
 	if likes.CheckVideoID(rec.Key) == nil {
 		return s.addVideo(rec)
 	}
@@ -68,8 +58,7 @@ func (s *snapshot) add(rec *kgo.Record) error {
 	pos, err := window.ParsePosition(rec.Value)
 	switch {
 	case err == nil:
-		p.position = &pos
-		p.next++ // a position ends its transaction, so the marker follows
+		s.positions[rec.Partition] = &pos
 	case cluster.Versioned(rec.Value):
 		return fmt.Errorf("%s/%d holds a record at offset %d that this version cannot read (%w): use the version that wrote it",
 			s.changelog, rec.Partition, rec.Offset, err)
@@ -100,17 +89,6 @@ func (s *snapshot) addVideo(rec *kgo.Record) error {
 	return s.videos.Add(rec.Key, s.value)
 }
 
-// readTo notes that a partition was read up to an end offset, and reports whether it is whole.
-//
-// It is not if offsets were missing since the last call. Compaction may then have removed a video's record in favor
-// of one beyond the end. That record exists already, so it lies before any end offset that is listed afterwards.
-func (s *snapshot) readTo(partition int, end int64) (whole bool) {
-	p := &s.partitions[partition]
-	whole = !p.gap && p.next >= end
-	p.next, p.gap = end, false
-	return whole
-}
-
 // cut divides the panes into those that an export includes, and the later ones.
 type cut struct {
 	before  likes.Pane // the first pane that is left out
@@ -120,15 +98,15 @@ type cut struct {
 
 func (c cut) instant() time.Time { return c.before.Start(c.pane) }
 
-// cut returns the newest cut before which all partitions have published everything. The partitions must be whole.
+// cut returns the newest cut before which all partitions have published everything. All must be read whole.
 // If it succeeds, so does each.
 func (s *snapshot) cut() (c cut, err error) {
-	for i, p := range s.partitions {
+	for i, pos := range s.positions {
 		if err := s.usable(i); err != nil {
 			return c, fmt.Errorf("%s/%d %w", s.changelog, i, err)
 		}
-		if i == 0 || i < s.owners && p.position.Published < c.before {
-			c = cut{p.position.Published, p.position.Pane, i}
+		if i == 0 || i < s.owners && pos.Published < c.before {
+			c = cut{pos.Published, pos.Pane, i}
 		}
 	}
 	if s.unreadable || !c.reaches(s.newest) { // fail before the first row, since a pipe cannot take rows back
@@ -139,18 +117,14 @@ func (s *snapshot) cut() (c cut, err error) {
 
 // importing reports whether an import has added only some of its totals. It is valid once cut has succeeded.
 func (s *snapshot) importing() bool {
-	positions := make([]*window.Position, s.owners)
-	for i := range positions {
-		positions[i] = s.partitions[i].position
-	}
-	return len(parcels.Unfinished(positions)) > 0
+	return len(parcels.Unfinished(s.positions[:s.owners])) > 0
 }
 
 // reaches reports whether a video with the given newest pane remembers all of its panes after the cut.
 func (c cut) reaches(newest likes.Pane) bool { return newest < c.before+likes.LongestWindow }
 
 func (s *snapshot) usable(partition int) error {
-	pos := s.partitions[partition].position
+	pos := s.positions[partition]
 	switch {
 	case partition >= s.owners && pos == nil:
 		return nil
@@ -162,8 +136,8 @@ func (s *snapshot) usable(partition int) error {
 		return errors.New("is being rebuilt: wait until a processor logs that it is complete")
 	case pos.To != s.id:
 		return errors.New("is a copy of another topic, and may end anywhere: run counter adopt first")
-	case pos.Pane != s.partitions[0].position.Pane:
-		return fmt.Errorf("has panes of %v, but partition 0 has panes of %v", pos.Pane, s.partitions[0].position.Pane)
+	case pos.Pane != s.positions[0].Pane:
+		return fmt.Errorf("has panes of %v, but partition 0 has panes of %v", pos.Pane, s.positions[0].Pane)
 	case pos.Published == likes.Never:
 		return errors.New("has published nothing yet: if processors are running, use --wait")
 	}

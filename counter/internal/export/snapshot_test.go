@@ -2,6 +2,7 @@ package export
 
 import (
 	"bytes"
+	"context"
 	"encoding/hex"
 	"maps"
 	"os"
@@ -15,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
+	"distributed-counter/counter/internal/books"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -38,14 +41,17 @@ func (m *inMemory) Each(see func(key, value []byte) error) error {
 	return nil
 }
 
-var changelogID = window.TopicID{1}
+var (
+	changelogID   = window.TopicID{1}
+	transactional = kgo.NewRecordAttrs(kgo.RecordAttrsOpts{Transactional: true})
+)
 
 func position(published likes.Pane, change ...func(*window.Position)) *kgo.Record {
 	pos := window.Position{Group: "g", Pane: time.Minute, To: changelogID, Published: published}
 	for _, c := range change {
 		c(&pos)
 	}
-	return &kgo.Record{Key: []byte(window.PositionKey), Value: pos.Append(nil)}
+	return &kgo.Record{Key: []byte(window.PositionKey), Value: pos.Append(nil), Attrs: transactional}
 }
 
 func video(id string, pane likes.Pane, n uint64) *kgo.Record {
@@ -74,6 +80,9 @@ type fleet struct {
 	cursor    []string
 	videos    map[string]window.Video
 	history   []event
+
+	rounds int          // how often the ranges were listed
+	listed []likes.Pane // what was published at the last listing
 }
 
 // event is a count, or an erasure of all earlier counts.
@@ -155,6 +164,30 @@ func (f *fleet) act(most int) {
 	}
 }
 
+func (f *fleet) RangesCutShort(_ context.Context, topic string) (ranges []reader.Range, _ error) {
+	f.rounds++
+	f.listed = slices.Clone(f.published)
+	for p, log := range f.logs {
+		ranges = append(ranges, reader.Range{Topic: topic, Partition: int32(p), To: int64(len(log))})
+	}
+	return ranges, nil
+}
+
+// Read lets the fleet act during the first rounds.
+func (f *fleet) Read(_ context.Context, r reader.Range, see func(*kgo.Record) error) error {
+	for offset := r.From; offset < r.To; offset++ {
+		if f.rounds <= 3 && offset%4 == 0 {
+			f.act(3)
+		}
+		if rec := f.logs[r.Partition][offset]; rec != nil {
+			if err := see(rec); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // Whatever is published, erased and compacted during the reading, the totals are the sums of the panes before the cut.
 func TestTotalsAreThoseOfOneInstant(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -166,27 +199,11 @@ func TestTotalsAreThoseOfOneInstant(t *testing.T) {
 		}
 		f.act(20)
 		s := newSnapshot("changelog", changelogID, n, n, new(inMemory))
-		ends, published := make([]int, n), []likes.Pane(nil)
-		for round, whole := 0, false; !whole; round++ {
-			from := slices.Clone(ends)
-			for p := range n {
-				ends[p] = len(f.logs[p])
-			}
-			whole, published = true, slices.Clone(f.published)
-			for p := range n {
-				for offset := from[p]; offset < ends[p]; offset++ {
-					if round < 3 && offset%4 == 0 {
-						f.act(3)
-					}
-					if rec := f.logs[p][offset]; rec != nil {
-						if err := s.add(rec); err != nil {
-							t.Fatal(err)
-						}
-					}
-				}
-				whole = s.readTo(p, int64(ends[p])) && whole
-			}
+		ends := books.Bookmarks(n)
+		if err := books.CatchUp(t.Context(), f, "changelog", ends, s.add); err != nil {
+			t.Fatal(err)
 		}
+		published := f.listed
 		c, got, err := totalsOf(s)
 		if err != nil {
 			if slices.Max(published)-slices.Min(published) < likes.LongestWindow {
@@ -197,7 +214,7 @@ func TestTotalsAreThoseOfOneInstant(t *testing.T) {
 		want := map[string]int64{}
 		for _, e := range f.history {
 			switch {
-			case e.offset >= ends[f.owner(e.id)]:
+			case int64(e.offset) >= ends[f.owner(e.id)].Next:
 			case e.erase:
 				want[e.id] = 0
 			case e.pane < c.before:

@@ -8,11 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/parcels"
-	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
@@ -32,9 +31,9 @@ type Answers struct {
 
 // A doubt is a reason why importing a number for a video may not do what the operator expects.
 type doubt struct {
-	applies      func(a audit.Account, n int64) bool
+	applies      func(a books.Account, n int64) bool
 	what, advice string
-	settled      bool // so it is only noted
+	answered     bool // an option has settled it, so it is only noted
 	// only, if set, limits the doubt to some files.
 	only func(overlap) bool
 }
@@ -46,7 +45,7 @@ type overlap struct {
 	videos, equal            int64   // the file's videos, and those that have exactly its number
 }
 
-func (o *overlap) add(a audit.Account, n int64) {
+func (o *overlap) add(a books.Account, n int64) {
 	if n <= 0 {
 		return
 	}
@@ -66,17 +65,17 @@ func (o overlap) ofTotals() bool { return 10*o.inTotals >= 9*o.likes || 2*o.equa
 // ofPairs reports whether the fleet could have most of the file's pairs.
 func (o overlap) ofPairs() bool { return 2*o.inPairs >= o.likes }
 
-func erased(settled bool) doubt {
+func erased(answered bool) doubt {
 	return doubt{
-		applies: func(a audit.Account, _ int64) bool { return a.WasErased }, what: "were erased",
-		advice: "Leave their rows out, or pass --bring-back if their likes are to return", settled: settled,
+		applies: func(a books.Account, _ int64) bool { return a.WasErased }, what: "were erased",
+		advice: "Leave their rows out, or pass --bring-back if their likes are to return", answered: answered,
 	}
 }
 
-func isImported(a audit.Account, _ int64) bool { return a.Imported > 0 }
+func isImported(a books.Account, _ int64) bool { return a.Imported > 0 }
 
 // isClicked reports whether a video has likes, none of which is imported.
-func isClicked(a audit.Account, _ int64) bool { return a.Total > 0 && a.Imported <= 0 }
+func isClicked(a books.Account, _ int64) bool { return a.Total > 0 && a.Imported <= 0 }
 
 // CheckTotals compares totals that are about to be added with those of the fleet. It returns notes for the plan, or an
 // error with each doubt that the answers leave.
@@ -92,11 +91,11 @@ func CheckTotals(
 		}
 	}
 	imported := doubt{
-		applies: isImported, what: "have imported likes already", settled: answers.Add,
+		applies: isImported, what: "have imported likes already", answered: answers.Add,
 		advice: "If the file corrects or includes those likes, pass --set. If it has other likes, pass --add",
 	}
 	clicked := doubt{
-		applies: isClicked, only: overlap.ofTotals, settled: answers.Add,
+		applies: isClicked, only: overlap.ofTotals, answered: answers.Add,
 		what: "may have the file's likes already, as if it were this fleet's export",
 		advice: "If the fleet has counted these likes, there is nothing to import. If they are other likes, " +
 			"pass --add. Pass --set only to take the totals back to the file's, which removes the likes beyond them",
@@ -111,7 +110,7 @@ func CheckRestore(ctx context.Context, c *cluster.Cluster, each EachTotal, id wi
 		return err
 	}
 	_, err = compare(ctx, c, nil, each, doubt{
-		applies: func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) },
+		applies: func(a books.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) },
 		what:    "have imported totals already",
 		advice:  "If these include the backup's likes, restore into a new fleet. If they are other likes, pass --add",
 	})
@@ -173,15 +172,15 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 		return nil, unchecked(err)
 	}
 	totals := doubt{
-		applies: func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
-		what:    "may have imported totals, or likes whose pairs are lost", settled: answers.Add,
+		applies: func(a books.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
+		what:    "may have imported totals, or likes whose pairs are lost", answered: answers.Add,
 		advice: "If the totals include all of the file's likes, pass --keep-totals. " +
 			"If they are other likes, or only those of an earlier import of pairs, pass --add",
 	}
 	if answers.KeepTotals {
 		totals = doubt{
-			applies: func(a audit.Account, n int64) bool { return n > a.Total },
-			what:    "have fewer likes than the file has pairs", settled: answers.EveryRow,
+			applies: func(a books.Account, n int64) bool { return n > a.Total },
+			what:    "have fewer likes than the file has pairs", answered: answers.EveryRow,
 			advice: "If the totals lack the file's likes, leave out --keep-totals. " +
 				"If viewers have only taken some back, keep it, and add --every-row",
 		}
@@ -192,7 +191,7 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	forgotten := "the fleet has forgotten the unlikes and erasures from before " +
 		time.UnixMilli(until).UTC().Format(time.RFC3339)
 	imported := doubt{
-		applies: isImported, what: "have imported likes, although " + forgotten, settled: answers.BringBack,
+		applies: isImported, what: "have imported likes, although " + forgotten, answered: answers.BringBack,
 		advice: "Leave out the rows of viewers who were erased or took their likes back, and then pass --bring-back",
 	}
 	clicked := imported
@@ -204,16 +203,16 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 
 // hasImportedTotal reports whether some of a video's other likes seem to be imported. Imported pairs beside anonymous
 // likes look the same, so a fleet that never added a file of totals needs more imported likes than pairs explain.
-func hasImportedTotal(a audit.Account, totalsAdded bool) bool {
+func hasImportedTotal(a books.Account, totalsAdded bool) bool {
 	return a.Total > a.Share && a.Imported > 0 && (totalsAdded || a.Imported > a.Share)
 }
 
-// compare returns the lines of [Unmatched] and the settled doubts that apply to a video, or an error with those that
-// are not settled. It reads the pairs unless t is nil.
+// compare returns the lines of [Unmatched] and the answered doubts that apply to a video, or an error with those that
+// are not answered. It reads the pairs unless t is nil.
 func compare(
 	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, each EachTotal, doubts ...doubt,
 ) (notes []string, err error) {
-	b, err := repair.ReadBooks(ctx, c, t, nil)
+	b, err := c.ReadBooks(ctx, books.Options{Pairs: t.PairsTopic()})
 	if err != nil {
 		return nil, unchecked(err)
 	}
@@ -221,7 +220,7 @@ func compare(
 	videos, first := make([]int64, len(doubts)), make([]string, len(doubts))
 	var unmatched Unmatched
 	var common overlap
-	err = b.Join(each, func(a audit.Account, n int64) error {
+	err = b.Join(each, func(a books.Account, n int64) error {
 		unmatched.Add(a, 1)
 		common.add(a, n)
 		for i, d := range doubts {
@@ -242,7 +241,7 @@ func compare(
 	for i, d := range doubts {
 		switch found := fmt.Sprintf("videos that %s: %d, such as %s.", d.what, videos[i], first[i]); {
 		case videos[i] == 0, d.only != nil && !d.only(common):
-		case d.settled:
+		case d.answered:
 			notes = append(notes, "Note: "+found)
 		default:
 			err = errors.Join(err, fmt.Errorf("%s %s", found, d.advice))

@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
@@ -19,8 +19,8 @@ import (
 func Set(
 	ctx context.Context, c *cluster.Cluster, each EachTotal, onlyRaise bool, confirm func(*repair.Plan) error,
 ) (*repair.Plan, error) {
-	return repair.Correct(ctx, c, nil, func(b *audit.Books, see func(audit.Account, int64, int64) error) error {
-		return b.Join(each, func(a audit.Account, total int64) error {
+	return repair.Correct(ctx, c, nil, func(b *books.Books, see func(books.Account, int64, int64) error) error {
+		return b.Join(each, func(a books.Account, total int64) error {
 			if onlyRaise {
 				total = max(total, a.Total)
 			}

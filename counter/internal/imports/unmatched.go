@@ -3,7 +3,7 @@ package imports
 import (
 	"fmt"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/internal/terminal"
 )
 
@@ -15,7 +15,7 @@ type Unmatched struct {
 }
 
 // Add enters the rows of a video.
-func (u *Unmatched) Add(a audit.Account, rows int64) {
+func (u *Unmatched) Add(a books.Account, rows int64) {
 	if rows == 0 || a.Total != 0 || a.Share != 0 || a.Pairs != 0 {
 		return
 	}

@@ -17,7 +17,7 @@ import (
 	"fmt"
 	"slices"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
@@ -123,7 +123,7 @@ func (m *merger) movePairs(ctx context.Context, rows *viewers.Rows, n int64) err
 // snapshot is what the two videos have at one moment.
 type snapshot struct {
 	Plan
-	steps []uint64   // see [audit.Books]
+	steps []uint64   // see [books.Books]
 	known []transfer // all that the positions had before that moment
 	begun bool       // a transfer is unfinished, so the totals may have only one half of it
 }
@@ -145,7 +145,7 @@ func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsh
 		return s, err
 	}
 	var who viewer // the pairs of a viewer come one after the other
-	b, err := repair.ReadBooks(ctx, m.c, m.t, func(row record.ViewerRow) (err error) {
+	onPair := func(row record.ViewerRow) (err error) {
 		if row.Viewer != who.id {
 			err = m.add(&s.Plan, who, keep)
 			who = viewer{id: row.Viewer}
@@ -157,7 +157,8 @@ func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsh
 			who.to = pair
 		}
 		return err
-	})
+	}
+	b, err := m.c.ReadBooks(ctx, books.Options{Pairs: m.t.PairsTopic(), OnPair: onPair})
 	if err != nil {
 		return s, err
 	}
@@ -198,9 +199,9 @@ func (m *merger) add(p *Plan, v viewer, keep func(pairs.Row) error) error {
 }
 
 // account returns the account of a video, or an error if it is in no state to be merged.
-func account(b *audit.Books, video string) (a audit.Account, err error) {
+func account(b *books.Books, video string) (a books.Account, err error) {
 	only := func(see func([]byte, int64) error) error { return see([]byte(video), 0) }
-	err = b.Join(only, func(found audit.Account, _ int64) error { a = found; return nil })
+	err = b.Join(only, func(found books.Account, _ int64) error { a = found; return nil })
 	switch {
 	case a.Erased:
 		err = fmt.Errorf("%s is being erased: finish counter erase first", terminal.Quote(video))

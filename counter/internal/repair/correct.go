@@ -9,11 +9,10 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
@@ -39,24 +38,7 @@ type Change struct {
 
 // A Rule calls see with the account of each video that it is about, in the order of the ids, and with the total and
 // the share that the video should have.
-type Rule func(b *audit.Books, see func(a audit.Account, total, share int64) error) error
-
-// ReadBooks reads all totals and, unless t is nil, the pairs, which it passes to onPair unless that is nil.
-func ReadBooks(
-	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, onPair func(record.ViewerRow) error,
-) (*audit.Books, error) {
-	cfg := audit.Config{
-		Brokers: c.Brokers, Kafka: c.Kafka,
-		Topics: audit.Topics{
-			Ingestion: c.Topics.Ingestion, Repartition: c.Topics.Repartition, Changelog: c.Topics.Changelog,
-		},
-		Progress: func(done, all int64) { c.Progress("read", done, all, "records") },
-	}
-	if t != nil {
-		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
-	}
-	return audit.ReadBooks(ctx, cfg, onPair)
-}
+type Rule func(b *books.Books, see func(a books.Account, total, share int64) error) error
 
 // Correct makes totals follow a rule, while counting goes on. It reads the pairs unless t is nil. If anything is to
 // change, it first calls confirm, which may be nil.
@@ -101,13 +83,13 @@ func correctOnce(
 	if err := c.AwaitSummed(ctx); err != nil {
 		return err
 	}
-	b, err := ReadBooks(ctx, c, t, nil)
+	b, err := c.ReadBooks(ctx, books.Options{Pairs: t.PairsTopic()})
 	if err != nil {
 		return err
 	}
 	defer b.Close()
-	changes := func(see func(audit.Account, window.ImportedTotal) error) error {
-		return rule(b, func(a audit.Account, total, share int64) error {
+	changes := func(see func(books.Account, window.ImportedTotal) error) error {
+		return rule(b, func(a books.Account, total, share int64) error {
 			if a.Erased || total == a.Total && share == a.Share {
 				return ctx.Err()
 			}
@@ -126,11 +108,11 @@ func correctOnce(
 		return err
 	}
 	return parcels.Correct(ctx, c, b.Steps, func(see func(window.ImportedTotal) error) error {
-		return changes(func(_ audit.Account, by window.ImportedTotal) error { return see(by) })
+		return changes(func(_ books.Account, by window.ImportedTotal) error { return see(by) })
 	}, func(done int64) { c.Progress("corrected", done, plan.Videos, "videos") })
 }
 
-func (p *Plan) add(a audit.Account, by window.ImportedTotal) error {
+func (p *Plan) add(a books.Account, by window.ImportedTotal) error {
 	const shown = 5
 	if p.Videos++; p.Videos <= shown {
 		p.First = append(p.First, Change{a.Video, a.Total, a.Total + by.Total})

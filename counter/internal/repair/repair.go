@@ -17,7 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
@@ -25,9 +25,9 @@ import (
 )
 
 // each returns the rule that asks want for the total and the share of every video.
-func each(want func(a audit.Account) (total, share int64)) Rule {
-	return func(b *audit.Books, see func(audit.Account, int64, int64) error) error {
-		return b.Each(func(a audit.Account) error {
+func each(want func(a books.Account) (total, share int64)) Rule {
+	return func(b *books.Books, see func(books.Account, int64, int64) error) error {
+		return b.Each(func(a books.Account) error {
 			total, share := want(a)
 			return see(a, total, share)
 		})
@@ -45,14 +45,14 @@ type Options struct {
 }
 
 // rule makes each share equal to the pairs. It fails while it is being planned if the pairs look lost.
-func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) error) error {
-	var shares, totals audit.Balance
-	err := b.Each(func(a audit.Account) error {
+func (o Options) rule(b *books.Books, see func(books.Account, int64, int64) error) error {
+	var shares, totals books.Balance
+	err := b.Each(func(a books.Account) error {
 		shares.Add(a)
 		if !o.OnlyViewers {
 			return see(a, a.Total-a.Share+a.Pairs, a.Pairs)
 		}
-		totals.Add(audit.Account{Share: a.Total, Pairs: a.Pairs, Erased: a.Erased})
+		totals.Add(books.Account{Share: a.Total, Pairs: a.Pairs, Erased: a.Erased})
 		return see(a, a.Pairs, a.Pairs)
 	})
 	// If the totals have no shares yet, a loss shows only in that no like would be left.
@@ -63,12 +63,12 @@ func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) erro
 		return err
 	}
 	return fmt.Errorf("%s, so nothing was changed: %s; to remove these likes instead, %s, and then add --force",
-		shares.Loss(), audit.BringPairsBack, SaveFirst)
+		shares.Loss(), books.BringPairsBack, SaveFirst)
 }
 
 // ReadBalance compares all shares with the pairs.
-func ReadBalance(ctx context.Context, t *viewers.Topics) (*audit.Balance, error) {
-	b, err := ReadBooks(ctx, t.Cluster, t, nil)
+func ReadBalance(ctx context.Context, t *viewers.Topics) (*books.Balance, error) {
+	b, err := t.Cluster.ReadBooks(ctx, books.Options{Pairs: t.PairsTopic()})
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func checkNoLoss(ctx context.Context, t *viewers.Topics) error {
 		return err
 	}
 	return fmt.Errorf("%s, so nothing was changed: %s; counter repair --force gives them up instead, and changes no total",
-		balance.Loss(), audit.BringPairsBack)
+		balance.Loss(), books.BringPairsBack)
 }
 
 // Run makes the viewers' share of each total equal to the pairs. If the shares are not recorded yet, it records them,
@@ -178,7 +178,7 @@ func recordShares(ctx context.Context, c *cluster.Cluster, despiteLoss bool) err
 	if _, err := t.Ask(ctx, records); err != nil {
 		return err
 	}
-	sharePairs := each(func(a audit.Account) (int64, int64) { return a.Total, a.Pairs })
+	sharePairs := each(func(a books.Account) (int64, int64) { return a.Total, a.Pairs })
 	if _, err := Correct(ctx, c, t, sharePairs, nil); err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func Release(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
 	if err := recordShares(ctx, c, true); err != nil {
 		return err
 	}
-	capShare := each(func(a audit.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) })
+	capShare := each(func(a books.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) })
 	_, err := Correct(ctx, c, t, capShare, nil)
 	return err
 }

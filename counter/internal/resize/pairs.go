@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
@@ -105,7 +106,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 	if m.state, err = resizable(ctx, t, n); err != nil || resized(t, m.state, n) {
 		return err
 	}
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRanges(ctx)
 	if err != nil {
 		return err
 	}
@@ -116,7 +117,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 		m.state, m.touched[p] = append(m.state, &first), true
 	}
 	m.shareWork()
-	meter := viewers.NewMeter(ranges, progress)
+	meter := books.NewMeter(ranges, progress)
 	for _, r := range ranges {
 		if err := m.moveFrom(ctx, r, meter); err != nil {
 			return err
@@ -154,7 +155,7 @@ func grow(ctx context.Context, t *viewers.Topics, n int) error {
 	for {
 		now, err := viewers.Find(ctx, t.Cluster)
 		if err == nil && now != nil && len(now.Likes.Partitions) == n && len(now.Intents.Partitions) == n {
-			if _, err = now.Committed(ctx); err == nil {
+			if _, err = now.PairRangesCutShort(ctx); err == nil {
 				t.Intents, t.Likes = now.Intents, now.Likes
 				return nil
 			}
@@ -210,7 +211,7 @@ func (m *mover) shareWork() {
 }
 
 // moveFrom moves the rows that a partition no longer owns.
-func (m *mover) moveFrom(ctx context.Context, r reader.Range, meter *viewers.Meter) error {
+func (m *mover) moveFrom(ctx context.Context, r reader.Range, meter *books.Meter) error {
 	var leaving viewers.Rows
 	defer leaving.Close()
 	owner := func(row pairs.Row) int32 { return pairs.Owner(row.Viewer, len(m.state)) }

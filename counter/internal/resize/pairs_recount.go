@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -16,14 +17,11 @@ func (m *mover) recount(ctx context.Context, progress func(done, all int64)) err
 	if err := m.commit(ctx); err != nil {
 		return err
 	}
-	if _, err := m.t.Cluster.SettledEnds(ctx, m.t.Pairs.Likes); err != nil {
-		return err
-	}
-	ranges, err := m.t.Committed(ctx)
+	ranges, err := m.t.PairRanges(ctx)
 	if err != nil {
 		return err
 	}
-	meter := viewers.NewMeter(ranges, progress)
+	meter := books.NewMeter(ranges, progress)
 	for _, r := range ranges {
 		if err := m.recountIn(ctx, r, meter); err != nil {
 			return err
@@ -32,7 +30,7 @@ func (m *mover) recount(ctx context.Context, progress func(done, all int64)) err
 	return nil
 }
 
-func (m *mover) recountIn(ctx context.Context, r reader.Range, meter *viewers.Meter) error {
+func (m *mover) recountIn(ctx context.Context, r reader.Range, meter *books.Meter) error {
 	var rows viewers.Rows
 	defer rows.Close()
 	err := m.t.Read(ctx, r, meter, func(rec *kgo.Record) error {

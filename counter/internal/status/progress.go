@@ -97,7 +97,12 @@ func unusable(e *cluster.UnreadableError) *Problem {
 
 // readable returns the range of a partition that can be read. [sight.diagnose] reports one without a leader.
 func (s *sight) readable(topic string, partition int32) reader.Range {
-	return cluster.Bounds{Start: s.start, Stable: s.stable}.Readable(topic, partition)
+	r := reader.Range{Topic: topic, Partition: partition}
+	start, listed := s.start[topic][partition]
+	if end := s.stable[topic][partition]; listed && start.Err == nil && end.Err == nil {
+		r.From, r.To = start.Offset, end.Offset
+	}
+	return r
 }
 
 // ingestionPosition returns the newest position of an ingestion partition, or nil, and the broker's timestamp on it, if

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
@@ -89,8 +88,7 @@ func (f observer) viewerProgress(ctx context.Context, s *sight) error {
 
 // viewerTask reads the last position in a range of the likes.
 func (f observer) viewerTask(ctx context.Context, r reader.Range) (viewerTask, error) {
-	rec, err := f.Last(ctx, r,
-		func(rec *kgo.Record) bool { return string(rec.Key) == pairs.PositionKey })
+	rec, err := f.Books().LastPosition(ctx, r, nil)
 	if rec == nil || err != nil {
 		return viewerTask{}, err
 	}
@@ -267,7 +265,7 @@ func (v *viewerSight) unfinished(warn adder, e *Erasures) {
 
 // viewerMisfits is the part of [Misfits] that does not depend on the topics' settings.
 func (f observer) viewerMisfits(ctx context.Context, t *viewers.Topics) ([]Problem, error) {
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/internal/format/offsetmeta"
@@ -19,7 +19,7 @@ const sharesSample = 10_000
 
 // lostPairs is a sign that pairs are lost.
 type lostPairs struct {
-	*audit.Balance
+	*books.Balance
 	sure bool // all totals were compared with the pairs
 }
 
@@ -34,8 +34,8 @@ func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
 	}
 	ctx, cancel := context.WithTimeout(ctx, askWithin/3)
 	defer cancel()
-	hint := new(audit.Balance)
-	if hint.Add(audit.Account{Share: f.newestShares(ctx, s), Pairs: v.summary().Pairs}); !hint.Lost() {
+	hint := new(books.Balance)
+	if hint.Add(books.Account{Share: f.newestShares(ctx, s), Pairs: v.summary().Pairs}); !hint.Lost() {
 		return nil
 	}
 	switch balance, err := repair.ReadBalance(ctx, v.Topics); {
@@ -75,9 +75,9 @@ func (l *lostPairs) report(add, warn adder) {
 	switch {
 	case l == nil:
 	case l.sure:
-		add(audit.BringPairsBack+"; if you have none, counter repair says how to give them up", "%s", l.Loss())
+		add(books.BringPairsBack+"; if you have none, counter repair says how to give them up", "%s", l.Loss())
 	default:
-		warn("run counter audit --viewers; if it agrees, "+audit.BringPairsBack,
+		warn("run counter audit --viewers; if it agrees, "+books.BringPairsBack,
 			"%s, unless they were just taken back", l.Loss())
 	}
 }
@@ -109,7 +109,7 @@ func (s *sight) lostEnd() *Problem {
 				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Pairs.Likes, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+
 					"only if no processor has the pairs, stop all processors, delete the consumer group %s, start them again, and %s",
-					v.Pairs.Intents, p, v.Pairs.Group, audit.BringPairsBack),
+					v.Pairs.Intents, p, v.Pairs.Group, books.BringPairsBack),
 			}
 		}
 	}

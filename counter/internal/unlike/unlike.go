@@ -89,7 +89,7 @@ func Choose(ctx context.Context, t *viewers.Topics, f Filter) (_ *Plan, err erro
 		return nil, err
 	}
 	p := &Plan{Minutes: make(map[int64]int64), Assumed: make(map[Origin]int64)}
-	if p.read, err = t.Committed(ctx); err != nil {
+	if p.read, err = t.PairRangesCutShort(ctx); err != nil {
 		return nil, err
 	}
 	all, err := export.ReadPairs(ctx, t, func(done, all int64) { t.Cluster.Progress("read", done, all, "records") })
@@ -190,7 +190,7 @@ func (p *Plan) intent(row pairs.Row) pairs.Intent {
 
 // remaining counts the chosen pairs that exist. It reads only what has changed since the plan.
 func (p *Plan) remaining(ctx context.Context, t *viewers.Topics) (n int64, _ error) {
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return 0, err
 	}

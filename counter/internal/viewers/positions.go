@@ -23,7 +23,7 @@ func (t *Topics) State(ctx context.Context) (State, error) {
 	if err != nil {
 		return nil, err
 	}
-	return positions, t.Settled(positions, max(len(t.Intents.Partitions), len(positions)))
+	return positions, t.CheckSpread(positions, max(len(t.Intents.Partitions), len(positions)))
 }
 
 // BothExist returns an error unless both topics exist.
@@ -37,8 +37,8 @@ func (t *Topics) BothExist() error {
 	return fmt.Errorf(`there is no topic %s: "counter status" shows what to do`, missing)
 }
 
-// Settled returns an error unless the viewers are spread over n partitions, each of which has a position.
-func (t *Topics) Settled(positions []*pairs.Position, n int) error {
+// CheckSpread returns an error unless the viewers are spread over n partitions, each of which has a position.
+func (t *Topics) CheckSpread(positions []*pairs.Position, n int) error {
 	for _, pos := range positions {
 		if pos != nil && (pos.Owners != n || len(positions) != n) {
 			return fmt.Errorf("the viewers are not spread over all partitions: stop the processors, and run counter resize --viewers %d", n)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
@@ -79,40 +80,24 @@ func (r *Rows) Live(see func(pairs.Row) error) error {
 }
 
 // Read passes the records of a range to see. It fails at a damaged batch.
-func (t *Topics) Read(ctx context.Context, r reader.Range, m *Meter, see func(*kgo.Record) error) error {
-	const every = 50_000
-	at := r.From
-	err := reader.AllIntact(ctx, t.Cluster.Kafka, t.Cluster.Brokers, r, func(rec *kgo.Record) error {
-		if rec.Offset >= at+every {
-			m.Add(rec.Offset - at)
-			at = rec.Offset
-		}
-		return see(rec)
-	})
+func (t *Topics) Read(ctx context.Context, r reader.Range, m *books.Meter, see func(*kgo.Record) error) error {
+	return withRemedy(t.intact(m).Read(ctx, r, see))
+}
+
+// ReadWhole is like [Topics.Read] for a whole partition of the pairs, which it reads as [books.CatchUp] does.
+func (t *Topics) ReadWhole(ctx context.Context, partition int32, m *books.Meter, see func(*kgo.Record) error) error {
+	return withRemedy(books.CatchUp(ctx, t.intact(m), t.PairsTopic(), []books.Bookmark{{Partition: partition}}, see))
+}
+
+func (t *Topics) intact(m *books.Meter) books.Source {
+	s := t.Cluster.Books()
+	s.Intact, s.Meter = true, m
+	return s
+}
+
+func withRemedy(err error) error {
 	if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
 		return fmt.Errorf("%w: let another replica lead the partition", err)
 	}
-	m.Add(r.To - at)
 	return err
-}
-
-// Meter reports how many offsets are read.
-type Meter struct {
-	done, all int64
-	report    func(done, all int64)
-}
-
-// NewMeter returns a meter for some ranges.
-func NewMeter(ranges []reader.Range, report func(done, all int64)) *Meter {
-	m := &Meter{report: report}
-	for _, r := range ranges {
-		m.all += r.To - r.From
-	}
-	return m
-}
-
-// Add notes that more offsets are read.
-func (m *Meter) Add(n int64) {
-	m.done += n
-	m.report(m.done, max(m.done, m.all))
 }

@@ -70,7 +70,7 @@ func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
 
 // handled returns the offset before which VIEWER has handled the intents of a partition.
 func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil || int(p) >= len(ranges) {
 		return 0, err
 	}
@@ -100,10 +100,6 @@ func (t *Topics) Drain(ctx context.Context) error {
 func (t *Topics) LastIntents(ctx context.Context) (map[int32]int64, error) {
 	if len(t.Intents.Partitions) == 0 { // the topic does not exist
 		return nil, nil
-	}
-	// Tasks forward in transactions, and an open one hides the intents behind it.
-	if _, err := t.Cluster.SettledEnds(ctx, t.Pairs.Intents); err != nil {
-		return nil, err
 	}
 	ranges, err := t.Cluster.Ranges(ctx, t.Pairs.Intents, len(t.Intents.Partitions))
 	if err != nil {

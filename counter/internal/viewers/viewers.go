@@ -99,7 +99,7 @@ func (t *Topics) Names() (names []string) {
 
 // Positions returns the last committed position of each partition of the likes, or nil where there is none.
 func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
-	ranges, err := t.Committed(ctx)
+	ranges, err := t.PairRangesCutShort(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -108,13 +108,7 @@ func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 	reading.SetLimit(cluster.Readers)
 	for p, r := range ranges {
 		reading.Go(func() (err error) {
-			if positions[p], err = t.Position(ctx, r); positions[p] != nil || err != nil || r.From == r.To {
-				return err
-			}
-			now, err := t.Committed(ctx) // compaction may have removed the position in favor of one beyond the range
-			if err == nil {
-				positions[p], err = t.Position(ctx, now[p])
-			}
+			positions[p], err = t.Position(ctx, r)
 			return err
 		})
 	}
@@ -126,7 +120,7 @@ func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 
 // Position returns the last committed position in a range of the likes, or nil if there is none.
 func (t *Topics) Position(ctx context.Context, r reader.Range) (*pairs.Position, error) {
-	rec, err := t.Cluster.Last(ctx, r, IsPosition)
+	rec, err := t.Cluster.Books().LastPosition(ctx, r, nil)
 	if rec == nil || err != nil {
 		return nil, err
 	}
@@ -148,7 +142,21 @@ func ParsePosition(rec *kgo.Record) (*pairs.Position, error) {
 	return &pos, nil
 }
 
-// Committed returns the range of each partition of the likes, from its start to its last stable offset.
-func (t *Topics) Committed(ctx context.Context) ([]reader.Range, error) {
+// PairRanges returns the range of each partition of the pairs, once the transactions that are open there have ended.
+func (t *Topics) PairRanges(ctx context.Context) ([]reader.Range, error) {
 	return t.Cluster.Ranges(ctx, t.Pairs.Likes, len(t.Likes.Partitions))
+}
+
+// PairRangesCutShort is like [Topics.PairRanges], but does not wait. A range ends where an open transaction begins, so
+// it has the pairs of every position that can be read.
+func (t *Topics) PairRangesCutShort(ctx context.Context) ([]reader.Range, error) {
+	return t.Cluster.RangesCutShort(ctx, t.Pairs.Likes, len(t.Likes.Partitions))
+}
+
+// PairsTopic returns the name of the topic of pairs, or "" if t is nil.
+func (t *Topics) PairsTopic() string {
+	if t == nil {
+		return ""
+	}
+	return t.Pairs.Likes
 }

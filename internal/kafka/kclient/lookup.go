@@ -4,13 +4,10 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"distributed-counter/internal/wait"
 )
 
 // LookUpTopics returns what the brokers say now about each topic: its id, or an error code. An admin client would
@@ -36,26 +33,4 @@ func CheckedOffsets(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, e
 		return nil, fmt.Errorf("list offsets: %w", err)
 	}
 	return listed, nil
-}
-
-// SettledEnds returns the end offsets of topics, once no open transaction hides a record before them. If one still
-// does after patience, it returns [wait.ErrTooLong], and that transaction's topic.
-func (l Lister) SettledEnds(
-	ctx context.Context, patience time.Duration, topics ...string,
-) (ends kadm.ListedOffsets, open string, err error) {
-	ends, err = CheckedOffsets(l.End(ctx, topics...))
-	if err != nil {
-		return nil, "", err
-	}
-	err = wait.Until(ctx, 50*time.Millisecond, patience, func() (bool, error) {
-		stable, err := CheckedOffsets(l.Stable(ctx, topics...))
-		open = ""
-		stable.Each(func(at kadm.ListedOffset) {
-			if at.Offset < ends[at.Topic][at.Partition].Offset {
-				open = at.Topic
-			}
-		})
-		return open == "", err
-	})
-	return ends, open, err
 }

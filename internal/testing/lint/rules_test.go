@@ -134,16 +134,17 @@ var rules = []rule{
 		example: example{"test/chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/kclient`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/internal/reader` only.",
-		in:    []string{"counter/internal/audit"},
+		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit`, `counter/internal/inspect` and `counter/internal/books` import `counter/internal/books`, `internal/kafka/kclient`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/internal/reader` only.",
+		in:    []string{"counter/internal/audit", "counter/internal/inspect", "counter/internal/books"},
 		never: []string{ours},
 		may: []string{
 			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
 			ours + "/internal/procedure", ours + "/internal/kafka/kclient", ours + "/counter/internal/reader",
-			ours + "/internal/testing/kafkatest", // a broker for tests, which knows none of our formats
+			ours + "/counter/internal/books",
+			ours + "/internal/testing/kafkatest", ours + "/internal/testing/faketime", // they know none of our formats
 		},
 		tests:   true,
-		example: example{"counter/internal/audit", ours + "/processor/window"},
+		example: example{"counter/internal/books", ours + "/processor/window"},
 	},
 	{
 		text:    "Nothing is imported from `standalone`, `test/simulation` or `counter`: they are at the top, below only `stacktest`, which runs a stack for their tests.",

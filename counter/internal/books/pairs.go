@@ -1,4 +1,4 @@
-package audit
+package books
 
 import (
 	"cmp"
@@ -14,16 +14,38 @@ import (
 	"distributed-counter/internal/spool"
 )
 
+// Fault is a way in which the topic of pairs contradicts itself.
+type Fault struct {
+	Kind  FaultKind
+	Where string // a viewer, or a partition if the kind is PositionOff
+	By    int64
+}
+
+// FaultKind is a kind of [Fault].
+type FaultKind int
+
+// Kinds of faults. Each kind's comment says what the field By counts.
+const (
+	TallyOff    FaultKind = iota // the number in the viewer's tally, minus the viewer's pairs
+	PositionOff                  // the number in a partition's position, minus the partition's pairs
+	Misplaced                    // pairs in a partition that does not own their viewer
+)
+
+func (b *Books) found(f Fault) {
+	if b.options.OnFault != nil {
+		b.options.OnFault(f)
+	}
+}
+
 // readPairs enters the pairs of each video, and checks the tallies and the positions against them.
 func (b *Books) readPairs(ctx context.Context) error {
 	// Kafka ends a transaction partition by partition. The wait makes sure that each counted sum is in the pairs.
-	ranges, err := b.settled(ctx, b.cfg.Topics.Pairs)
+	ranges, err := b.ranges(ctx, b.options.Pairs)
 	if err != nil {
 		return err
 	}
 	b.positions = make([]record.ViewerPosition, len(ranges))
 	for _, r := range ranges {
-		r.To = 0
 		if err := b.readPairsOf(ctx, r); err != nil {
 			return err
 		}
@@ -35,7 +57,7 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 	var rows spool.Sorter
 	defer rows.Close()
 	var position []byte
-	err := b.catchUp(ctx, &r, func(rec *kgo.Record) error {
+	take := func(rec *kgo.Record) error {
 		if record.IsViewerPosition(rec.Key) {
 			position = append(position[:0], rec.Value...)
 		}
@@ -43,21 +65,26 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 			return nil
 		}
 		if _, err := record.ParseViewerRow(rec.Key, rec.Value); err != nil {
-			b.report.Foreign++
+			b.Foreign++
 			return nil
 		}
 		return rows.Add(rec.Key, rec.Value)
+	}
+	var pos record.ViewerPosition
+	at := []Bookmark{{Partition: r.Partition}}
+	err := awaitFirstCommit(ctx, r.Topic, r.Partition, func() (found bool, err error) {
+		if err := CatchUp(ctx, b.source, r.Topic, at, take); err != nil {
+			return false, err
+		}
+		if pos, err = record.ParseViewerPosition(position); errors.Is(err, record.ErrRefill) {
+			return false, fmt.Errorf("%s/%d: %w", r.Topic, r.Partition, err)
+		}
+		return err == nil, nil
 	})
 	if err != nil {
 		return err
 	}
-	pos, err := record.ParseViewerPosition(position)
-	switch {
-	case errors.Is(err, record.ErrRefill):
-		return fmt.Errorf("%s/%d: %w", r.Topic, r.Partition, err)
-	case err != nil:
-		return errNoPosition(r)
-	case pos.Owners != len(b.positions):
+	if pos.Owners != len(b.positions) {
 		return fmt.Errorf("%s has %d partitions, but its pairs are spread over %d: run counter resize --viewers %d",
 			r.Topic, len(b.positions), pos.Owners, len(b.positions))
 	}
@@ -65,18 +92,21 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 	pairs, err := b.countPairs(ctx, &rows, int(r.Partition))
 	if pairs != pos.Pairs {
 		where := fmt.Sprintf("%s/%d", r.Topic, r.Partition)
-		b.findings.add(Finding{What: PositionOff, Video: where, By: pos.Pairs - pairs, pane: record.Never})
-		remedy := procedure.RewritePairs.With(procedure.Values{Broker: b.cfg.Brokers[0], Topics: []string{r.Topic}})
-		b.report.contradiction = fmt.Errorf("%s has %d pairs, but its position says %d, so its rows cannot be trusted: %s",
+		b.found(Fault{PositionOff, where, pos.Pairs - pairs})
+		remedy := procedure.RewritePairs.With(procedure.Values{Broker: b.source.Brokers[0], Topics: []string{r.Topic}})
+		b.contradiction = fmt.Errorf("%s has %d pairs, but its position says %d, so its rows cannot be trusted: %s",
 			where, pairs, pos.Pairs, remedy)
 	}
-	b.report.Pairs += pairs
+	b.Pairs += pairs
 	return err
 }
 
 // Contradiction returns an error if the rows of a partition do not add up to the number in its position. VIEWER's
 // store may then have other pairs than the books, so no total may be corrected from them.
-func (b *Books) Contradiction() error { return b.report.contradiction }
+func (b *Books) Contradiction() error { return b.contradiction }
+
+// Misplacement returns an error with the remedy if some pairs are [Misplaced].
+func (b *Books) Misplacement() error { return b.misplacement }
 
 // viewer is what the rows say about one viewer.
 type viewer struct {
@@ -115,8 +145,8 @@ func (b *Books) countPairs(ctx context.Context, rows *spool.Sorter, partition in
 		pairs++
 		who.pairs++
 		b.accounts.of(row.Video).Pairs++
-		if b.onPair != nil && !closed[row.Video] {
-			return cmp.Or(b.onPair(row), b.accounts.err)
+		if b.options.OnPair != nil && !closed[row.Video] {
+			return cmp.Or(b.options.OnPair(row), b.accounts.err)
 		}
 		return b.accounts.err
 	})
@@ -126,17 +156,17 @@ func (b *Books) countPairs(ctx context.Context, rows *spool.Sorter, partition in
 
 func (b *Books) checkViewer(who viewer, partition int) {
 	if who.hasTally && who.tally != who.pairs {
-		b.findings.add(Finding{What: TallyOff, Viewer: who.id, By: who.tally - who.pairs, pane: record.Never})
+		b.found(Fault{TallyOff, who.id, who.tally - who.pairs})
 	}
 	if who.pairs == 0 {
 		return
 	}
-	b.report.Viewers++
+	b.Viewers++
 	if record.Partition(who.id, len(b.positions)) != partition {
-		b.findings.add(Finding{What: Misplaced, Viewer: who.id, By: who.pairs, pane: record.Never})
-		if b.report.misplacement == nil {
+		b.found(Fault{Misplaced, who.id, who.pairs})
+		if b.misplacement == nil {
 			remedy := procedure.MovePairs.With(procedure.Values{Partitions: len(b.positions) + 1})
-			b.report.misplacement = fmt.Errorf("%s has misplaced pairs: %s", b.cfg.Topics.Pairs, remedy)
+			b.misplacement = fmt.Errorf("%s has misplaced pairs: %s", b.options.Pairs, remedy)
 		}
 	}
 }

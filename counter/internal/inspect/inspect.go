@@ -1,14 +1,15 @@
-package audit
+// Package inspect follows one video's counts through the topics, and compares the stages with each other. Like the
+// audit, it uses none of the processors' logic.
+package inspect
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
@@ -51,23 +52,27 @@ const (
 	inspectionPause = time.Second
 )
 
-// Inspect reads the counts of a video from each stage. The older the video's
-// last like is, the more records Inspect has to read.
+// Config names the topics to read.
+type Config struct {
+	Source books.Source
+	Live   string
+	Finals []string // the shortest window first
+}
+
+// Video reads the counts of a video from each stage. The older the video's
+// last like is, the more records it has to read.
 //
 // Likes may arrive meanwhile, so the running total is right if the sums have given that total at any moment since
-// Inspect began. An error that is smaller than the changes during that time can go unnoticed.
-func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
-	a, err := newAuditor(cfg)
-	if err != nil {
-		return nil, err
-	}
-	defer a.admin.Close()
-	sums, err := a.rangeOf(ctx, cfg.Topics.Repartition, video)
+// Video began. An error that is smaller than the changes during that time can go unnoticed.
+//
+// It waits for no open transaction, since it shows what readers of the topics get.
+func Video(ctx context.Context, cfg Config, video string) (*Inspection, error) {
+	sums, err := rangeOf(ctx, cfg.Source, cfg.Source.Topics.Repartition, video)
 	if err != nil {
 		return nil, err
 	}
 	for n := 1; ; n++ {
-		i, err := a.inspect(ctx, video, sums.To)
+		i, err := inspect(ctx, cfg, video, sums.To)
 		if err != nil || len(i.Disagreements) == 0 || n == inspections {
 			return i, err
 		}
@@ -79,10 +84,10 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 
 // inspect reads the final and the running counts first, so they are never newer than the changelog and the sums with
 // which it compares them. The running total must include the sums before the repartition offset due.
-func (a *auditor) inspect(ctx context.Context, video string, due int64) (*Inspection, error) {
+func inspect(ctx context.Context, cfg Config, video string, due int64) (*Inspection, error) {
 	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}, Unknown: true}
-	for _, topic := range a.cfg.Topics.Finals {
-		final, err := newest(ctx, a, topic, i, record.ParseFinal)
+	for _, topic := range cfg.Finals {
+		final, err := newest(ctx, cfg.Source, topic, i, record.ParseFinal)
 		if err != nil {
 			return nil, err
 		}
@@ -90,20 +95,15 @@ func (a *auditor) inspect(ctx context.Context, video string, due int64) (*Inspec
 			i.Finals = append(i.Finals, *final)
 		}
 	}
-	running, err := newest(ctx, a, a.cfg.Topics.Live, i, record.ParseRunning)
+	running, err := newest(ctx, cfg.Source, cfg.Live, i, record.ParseRunning)
 	if err != nil {
 		return nil, err
 	}
 	if running != nil {
 		i.Running = &running.Total
 	}
-	totals := totalsReader{auditor: a, inspection: i, due: due}
-	for range cutAttempts {
-		if err = totals.read(ctx); !errors.Is(err, kerr.OffsetOutOfRange) {
-			break
-		}
-	}
-	if err != nil {
+	totals := totalsReader{source: cfg.Source, inspection: i, due: due}
+	if err := books.RetryIfDeleted(func() error { return totals.read(ctx) }); err != nil {
 		return nil, err
 	}
 	i.compare()
@@ -112,9 +112,9 @@ func (a *auditor) inspect(ctx context.Context, video string, due int64) (*Inspec
 
 // totalsReader reads the published and the open likes of an inspection.
 type totalsReader struct {
-	*auditor
+	source     books.Source
 	inspection *Inspection
-	due        int64 // see [auditor.inspect]
+	due        int64 // see [inspect]
 
 	// The search of the changelog may take so long that the sums are deleted meanwhile. The next attempt then goes on
 	// from the offset searched, with the newest record before it.
@@ -126,26 +126,24 @@ type totalsReader struct {
 // that is published in between would be neither published nor open.
 func (t *totalsReader) read(ctx context.Context) error {
 	i := t.inspection
-	changelog, err := t.used(ctx, t.cfg.Topics.Changelog)
+	changelog, err := t.source.UsedRangesCutShort(ctx, t.source.Topics.Changelog)
 	if err != nil {
 		return err
 	}
 	i.Partition = record.Partition(i.Video, len(changelog))
-	r := changelog[i.Partition]
-	pos, err := t.position(ctx, r)
+	pos, r, err := t.source.Position(ctx, int32(i.Partition))
 	if err != nil {
 		return err
 	}
 	r.From = max(r.From, t.searched)
-	published, err := newestIn(ctx, t.auditor, r, i, record.ParsePublished, t.published)
+	published, err := newestIn(ctx, t.source, r, i, record.ParsePublished, t.published)
 	if err != nil {
 		return err
 	}
 	t.searched, t.published = r.To, published
 	i.setPublished(published, pos.PaneMS)
 	i.Open, i.runningFits = 0, false
-	c := &cut{owners: make([]owner, len(changelog))}
-	err = t.cutAt(ctx, c, i.Partition, pos, func(d *record.Delta, offset int64) {
+	_, err = t.source.CutAt(ctx, r.Partition, len(changelog), pos, func(d *record.Delta, offset int64) {
 		if d.Video != i.Video {
 			return
 		}
@@ -184,8 +182,8 @@ func (i *Inspection) matchRunning() {
 }
 
 // rangeOf returns what can be read now of the partition of a topic that has a video's records.
-func (a *auditor) rangeOf(ctx context.Context, topic, video string) (reader.Range, error) {
-	ranges, err := a.used(ctx, topic)
+func rangeOf(ctx context.Context, s books.Source, topic, video string) (reader.Range, error) {
+	ranges, err := s.UsedRangesCutShort(ctx, topic)
 	if err != nil {
 		return reader.Range{}, err
 	}
@@ -196,21 +194,21 @@ func (a *auditor) rangeOf(ctx context.Context, topic, video string) (reader.Rang
 // none, or if the video has since been erased. All records of the video must be in one
 // partition. Records for which parse returns an error are skipped. Any record clears i.Unknown.
 func newest[T any](
-	ctx context.Context, a *auditor, topic string, i *Inspection, parse func([]byte) (T, error),
+	ctx context.Context, s books.Source, topic string, i *Inspection, parse func([]byte) (T, error),
 ) (*T, error) {
-	r, err := a.rangeOf(ctx, topic, i.Video)
+	r, err := rangeOf(ctx, s, topic, i.Video)
 	if err != nil {
 		return nil, err
 	}
-	return newestIn(ctx, a, r, i, parse, nil)
+	return newestIn(ctx, s, r, i, parse, nil)
 }
 
 // newestIn is like [newest] for a range. It returns earlier if the range has no record of the video.
 func newestIn[T any](
-	ctx context.Context, a *auditor, r reader.Range, i *Inspection, parse func([]byte) (T, error), earlier *T,
+	ctx context.Context, s books.Source, r reader.Range, i *Inspection, parse func([]byte) (T, error), earlier *T,
 ) (*T, error) {
 	found := earlier
-	_, err := reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) bool {
+	_, err := s.Last(ctx, r, func(rec *kgo.Record) bool {
 		if string(rec.Key) != i.Video {
 			return false
 		}

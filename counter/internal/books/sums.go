@@ -1,4 +1,4 @@
-package audit
+package books
 
 import (
 	"cmp"
@@ -21,16 +21,16 @@ type sum struct {
 
 // readSums enters the sums that lie between the cut of the totals and that of the pairs.
 func (b *Books) readSums(ctx context.Context) error {
-	ranges, err := b.settled(ctx, b.cfg.Topics.Ingestion)
+	ranges, err := b.ranges(ctx, b.source.Topics.Ingestion)
 	if err != nil {
 		return err
 	}
 	for _, r := range ranges {
-		low, _ := b.cut.bounds(r.Partition)
+		low, _ := b.Cut.Bounds(r.Partition)
 		r.From = min(max(r.From, low), r.To)
-		b.all += r.To - r.From
+		b.source.Meter.expect(r)
 		unmarked := make(map[int64][]sum)
-		err := b.read(ctx, r, func(rec *kgo.Record) error {
+		err := b.source.Read(ctx, r, func(rec *kgo.Record) error {
 			b.takeSum(rec, unmarked)
 			return b.accounts.err
 		})
@@ -49,7 +49,7 @@ func (b *Books) takeSum(rec *kgo.Record, unmarked map[int64][]sum) {
 		return
 	}
 	video, sums := string(rec.Value), unmarked[rec.ProducerID]
-	if rec.Offset >= b.cut.summed(video, rec.Partition) && len(sums) < maxUnmarked {
+	if rec.Offset >= b.Cut.Summed(video, rec.Partition) && len(sums) < maxUnmarked {
 		sums = append(sums, sum{video, record.EffectOf(rec, likes)})
 		unmarked[rec.ProducerID] = sums
 	}
