@@ -24,7 +24,7 @@ func TestBackupBehindAStuckTransaction(t *testing.T) {
 				s.works("import --pairs --yes " + writeTable(t, "viewer,video\nann,dog\n"))
 				stuck := &kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")}
 				if topic == "the pairs" {
-					stuck = &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("stranger")}
+					stuck = &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("stranger")}
 				}
 				other := s.client(kgo.TransactionalID("importer"), kgo.TransactionTimeout(14*time.Minute))
 				defer other.Close()
