@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/adopt"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/terminal"
 )
 
@@ -54,7 +55,8 @@ The command asks for a confirmation first, unless --yes is given.`,
 				})
 			}
 			if len(plan.Risks) > 0 && !inexact {
-				return fmt.Errorf("adopt: totals may come out wrong, so nothing was changed:\n- %s\nIf there is no better copy, add --accept-inexact", strings.Join(plan.Risks, "\n- "))
+				return doubt.InexactCopy.Errorf("adopt: totals may come out wrong, so nothing was changed:\n- "+
+					"%s\nIf there is no better copy, add --accept-inexact", strings.Join(plan.Risks, "\n- "))
 			}
 			if err := c.confirm(cmd.Context(), adoptionText(plan), yes); err != nil {
 				return err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/pairfile"
@@ -145,7 +146,8 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	defer file.Close()
 	if file.Unread != nil && flags.IgnoreTotals { // so nothing can tell the two readings apart
 		name := file.Unread[0].Name
-		return fmt.Errorf("the numbers in %s are not read. If they are each row's likes, pass --count-column %s. "+
+		return doubt.UnreadCounts.Errorf("the numbers in %s are not read. If they are each row's likes, "+
+			"pass --count-column %s. "+
 			"If each row is one like, pass --count-column none", terminal.Quote(name), terminal.Argument(name))
 	}
 	c.say(strings.Join(file.Notes, "\n"))

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
@@ -85,7 +86,7 @@ func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 // that the import was forgotten, or that the ids differ. addsCounts is as in [pairfile.Dated].
 func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool) error {
 	if r.Refusal != "" {
-		return fmt.Errorf("the gateway has refused %s: %s", path, r.Refusal)
+		return doubt.GatewayRefused.Errorf("the gateway has refused %s: %s", path, r.Refusal)
 	}
 	snapshotAdvice := ""
 	switch {

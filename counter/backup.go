@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/terminal"
 )
 
@@ -28,10 +29,10 @@ func backupCommand(c *console) *cobra.Command {
 what. Counting goes on, and nothing in Kafka changes. Windows and history are not included.
 
 The file has every like that was acknowledged before the command began. A backup is
-doubtful if processors are stopped or stuck, if an import is unfinished, or if pairs and
-totals disagree. It is also doubtful if FILE holds a backup of another fleet, or one from
-before a great drop: one with more than twice the pairs or likes, and at least ten more.
-A fleet with new topics is another fleet.
+doubtful if processors are stopped or stuck, if a transaction stays open, if an import is
+unfinished, or if pairs and totals disagree. It is also doubtful if FILE holds a backup of
+another fleet, or one from before a great drop: one with more than twice the pairs or
+likes, and at least ten more. A fleet with new topics is another fleet.
 
 A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
 what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be
@@ -88,8 +89,8 @@ func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string, f
 func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
 	c.warnOfBackup(s)
 	if flags.strict && len(s.Warnings) > 0 {
-		return fmt.Errorf("the backup in %s may lack likes, so keep the earlier ones",
-			cmp.Or(s.File, "standard output"))
+		return doubt.Mark(fmt.Errorf("the backup in %s may lack likes, so keep the earlier ones",
+			cmp.Or(s.File, "standard output")), s.Doubts...)
 	}
 	if flags.keep > 0 {
 		if err := s.Prune(flags.keep); err != nil {

@@ -23,7 +23,9 @@ func TestBackupBehindAStuckTransaction(t *testing.T) {
 				s.like(3)
 				s.works("import --pairs --yes " + writeTable(t, "viewer,video\nann,dog\n"))
 				stuck := &kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")}
+				doubts := []string{"waiting_likes", "stuck_transaction"}
 				if topic == "the pairs" {
+					doubts = doubts[1:]
 					stuck = &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("stranger")}
 				}
 				other := s.client(kgo.TransactionalID("importer"), kgo.TransactionTimeout(14*time.Minute))
@@ -31,12 +33,13 @@ func TestBackupBehindAStuckTransaction(t *testing.T) {
 				s.Must(other.BeginTransaction())
 				s.Must(other.ProduceSync(s.Context(), stuck).FirstErr())
 
-				s.says(exitUnknown, "backup "+file, "counter transactions --abort")
-				s.ends(exitGood, "backup --strict=false "+file)
+				s.doubts(exitUnknown, "backup "+file, doubts...)
+				s.says(exitGood, "backup --strict=false "+file, "counter transactions --abort")
 				for _, path := range []string{file + ".incomplete", file} {
 					saved, err := os.ReadFile(path)
 					s.Must(err)
-					if text := string(saved); !strings.Contains(text, "other\tcat\t3\n") || !strings.Contains(text, "pair\tann\tdog\t") {
+					if text := string(saved); !strings.Contains(text, "other\tcat\t3\n") || !strings.Contains(text,
+						"pair\tann\tdog\t") {
 						s.Errorf("%s lacks likes from before the transaction: %s", path, text)
 					}
 				}

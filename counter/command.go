@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/process"
@@ -65,10 +66,21 @@ func run(ctx context.Context, args []string, c *console) int {
 		return exitFinding
 	}
 	fmt.Fprintf(c.err, "counter: %v\n", err)
+	c.printDoubts(err)
 	if c.opened != nil {
 		c.explainOutage(ctx, err)
 	}
 	return exitUnknown
+}
+
+// printDoubts gives scripts the codes of the doubts at which a command has stopped.
+func (c *console) printDoubts(err error) {
+	if codes := doubt.In(err); len(codes) > 0 && c.output == outputJSON {
+		_ = c.print(struct { // the exit status already says that the command has failed
+			Doubts []doubt.Code `json:"doubts"`
+			Error  string       `json:"error"`
+		}{codes, err.Error()}, nil)
+	}
 }
 
 // explainOutage adds what the error of a request seldom says: where the request went, and what to do.
@@ -124,7 +136,9 @@ Once Kafka has answered, a command outlasts a broker's restart of half a minute,
 and gives up after a few minutes at most. It is then safe to run it again.
 "counter status" does not wait, but reports the broker.
 
-Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.`
+Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.
+With --output json, a command that stops to ask prints the codes of its "doubts",
+which docs/reference/doubts.md lists.`
 
 func newRoot(c *console) *cobra.Command {
 	root := &cobra.Command{

@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/internal/terminal"
 )
@@ -148,7 +149,7 @@ func (c *console) restorePairs(
 	removed, certain := survey.LikesRemoved()
 	if !certain {
 		if e := survey.Example; assume == "" {
-			return fmt.Errorf("nothing shows whether the totals still have the likes of %s.\n"+
+			return doubt.KeptOrRemoved.Errorf("nothing shows whether the totals still have the likes of %s.\n"+
 				"If they were kept, pass --assume kept: %s stays at %s.\n"+
 				"If they were removed, as by counter repair --force, pass --assume removed: it must rise to %s",
 				terminal.Count(survey.Lacking, "missing pair[s]"), terminal.Quote(e.Video),

@@ -25,6 +25,7 @@ import (
 
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
@@ -44,13 +45,14 @@ type Header struct {
 // Summary describes a file.
 type Summary struct {
 	Header
-	Pairs    int64    `json:"pairs"`
-	Videos   int64    `json:"videos"` // that have other likes
-	Other    *big.Int `json:"other_likes"`
-	Checksum string   `json:"checksum"`
-	Warnings []string `json:"warnings,omitempty"` // why the file is doubtful
-	File     string   `json:"file,omitempty"`     // where it was saved
-	Spared   []string `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
+	Pairs    int64        `json:"pairs"`
+	Videos   int64        `json:"videos"` // that have other likes
+	Other    *big.Int     `json:"other_likes"`
+	Checksum string       `json:"checksum"`
+	Warnings []string     `json:"warnings,omitempty"` // why the file is doubtful
+	Doubts   []doubt.Code `json:"doubts,omitempty"`   // the codes of the warnings
+	File     string       `json:"file,omitempty"`     // where it was saved
+	Spared   []string     `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
 
 	digest [32]byte
 }
@@ -62,8 +64,13 @@ func (s *Summary) addOther(n int64) {
 
 func (s *Summary) setDigest(h hash.Hash) { s.Checksum = fmt.Sprintf("sha256:%x", h.Sum(s.digest[:0])) }
 
-func (s *Summary) warnf(format string, args ...any) {
-	s.Warnings = append(s.Warnings, fmt.Sprintf(format, args...))
+func (s *Summary) warn(why error) {
+	s.Warnings = append(s.Warnings, why.Error())
+	s.Doubts = doubt.Add(s.Doubts, doubt.In(why)...)
+}
+
+func (s *Summary) warnf(code doubt.Code, format string, args ...any) {
+	s.warn(code.Errorf(format, args...))
 }
 
 // Write writes a backup while counting goes on. It changes nothing in Kafka, and works without processors.
@@ -103,12 +110,13 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 		return nil, err
 	}
 	for _, half := range merge.Between(before, after, c.Place) {
-		s.warnf("%v", half)
+		s.warnf(doubt.UnfinishedMerge, "%v", half)
 	}
 	if last := parcels.LastEntry(after); last.Restoring() {
-		s.warnf("%s: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
+		s.warnf(doubt.UnfinishedRestore, "%s: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
 	} else if last.ID() != parcels.LastEntry(before).ID() {
-		s.warnf("a restore or a forced repair has run meanwhile, so pairs may be missing: try again")
+		s.warnf(doubt.RestoredMeanwhile, "a restore or a forced repair has run meanwhile, so pairs may be missing: "+
+			"try again")
 	}
 	if err := s.writeOthers(ctx, c, t, b, stuck, w); err != nil {
 		return nil, err
@@ -133,15 +141,15 @@ func linef(w *bufio.Writer, format string, args ...any) error {
 func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) ([]*window.Position, error) {
 	if t != nil {
 		if err := t.Drain(ctx); err != nil {
-			s.warnf("viewers' clicks that wait in Kafka are not included: %v", err)
+			s.warnf(doubt.WaitingClicks, "viewers' clicks that wait in Kafka are not included: %v", err)
 		}
 	}
 	if err := c.AwaitSummed(ctx); err != nil {
-		s.warnf("anonymous likes that wait in Kafka are not included: %v", err)
+		s.warnf(doubt.WaitingLikes, "anonymous likes that wait in Kafka are not included: %v", err)
 	}
 	positions, err := c.Positions(ctx)
 	if len(parcels.Unfinished(positions)) > 0 {
-		s.warnf("an import has added only some of its totals, and the rest is not included")
+		s.warnf(doubt.UnfinishedImport, "an import has added only some of its totals, and the rest is not included")
 	}
 	return positions, err
 }
@@ -168,17 +176,18 @@ func (s *Summary) writeOthers(
 	})
 	switch {
 	case b.Contradiction() != nil:
-		s.warnf("%v", b.Contradiction())
+		s.warnf(doubt.ContradictingPairs, "%v", b.Contradiction())
 	case stuck != nil: // it explains any difference, and the remedies below would do harm
-		s.warnf("the newest pairs and likes may be missing: %v", stuck)
+		s.warnf(doubt.StuckTransaction, "the newest pairs and likes may be missing: %v", stuck)
 	case differ == 0:
 	case t == nil:
-		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
+		s.warnf(doubt.UnseenPairs, "%s viewers' likes, but no pairs were found, so these are saved as other likes: "+
+			"check that this user may read topic %s",
 			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Pairs)
 	case balance.Lost():
-		s.warnf("%s: %s", balance.Loss(), books.BringPairsBack)
+		s.warnf(doubt.LostPairs, "%s: %s", balance.Loss(), books.BringPairsBack)
 	default:
-		s.warnf(`the viewers' share differs from the pairs for %s: see "counter audit --viewers"`,
+		s.warnf(doubt.SharesDiffer, `the viewers' share differs from the pairs for %s: see "counter audit --viewers"`,
 			terminal.Count(differ, "video[s]"))
 	}
 	return cmp.Or(err, w.Flush())

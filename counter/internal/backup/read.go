@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
 	"distributed-counter/internal/text"
@@ -132,7 +133,7 @@ func (f *File) read(ctx context.Context, lines *scanner, progress func(string, i
 // skipMessage reports whether a line is no part of the backup. It keeps warnings, since nobody has seen them yet.
 func (f *File) skipMessage(line string) bool {
 	if warning, ok := strings.CutPrefix(line, "Warning: "); ok {
-		f.warnf("when this backup was made: %s", strings.TrimSuffix(warning, "."))
+		f.warnf(doubt.SavedWarning, "when this backup was made: %s", strings.TrimSuffix(warning, "."))
 	}
 	return !strings.Contains(strings.TrimSpace(line), "\t")
 }

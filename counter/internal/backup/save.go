@@ -48,7 +48,7 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 		return nil, err
 	}
 	if why := file.WhySpare(); why != nil {
-		s.warnf("%v", why)
+		s.warn(why)
 	}
 	aside := s.aside(stem)
 	if strict && file.Target != "" && len(s.Warnings) > 0 {

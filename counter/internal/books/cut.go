@@ -139,7 +139,8 @@ func (s Source) finishCommits(ctx context.Context, r reader.Range, f *fold) erro
 	}
 	if err == nil && len(f.begun) > 0 {
 		return fmt.Errorf("%s/%d has only a part of a commit, so Kafka or a copy has lost the rest: "+
-			`try again once the processors count; if they do not, "counter status" shows the reason`, r.Topic, r.Partition)
+			`try again once the processors count; if they do not, "counter status" shows the reason`, r.Topic,
+			r.Partition)
 	}
 	return err
 }

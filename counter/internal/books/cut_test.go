@@ -54,7 +54,8 @@ func TestCutTakesWholeCommits(t *testing.T) {
 		})
 		open, summed, err := k.cutAtStart()
 		if err != nil || !slices.Equal(open, []string{"cat", "dog"}) || !slices.Equal(summed, []int64{2, 0}) {
-			k.Errorf("got the likes of %q, the offsets %v and the error %v; want cat and dog, and [2 0]", open, summed, err)
+			k.Errorf("got the likes of %q, the offsets %v and the error %v; want cat and dog, and [2 0]", open,
+				summed, err)
 		}
 	})
 }

@@ -18,7 +18,7 @@ type Source struct {
 	Kafka   []kgo.Opt // how to reach the brokers
 	List    kclient.Lister
 	Topics  Topics
-	// Intact makes [Source.Read] fail at a damaged batch, with a [reader.UnreadableError]. Otherwise it skips the batch.
+	// Intact makes [Source.Read] fail at a damaged batch, with a [reader.UnreadableError]. Otherwise it skips it.
 	Intact bool
 	// Meter, if set, counts the offsets that [Source.Read] reads.
 	Meter *Meter
@@ -111,7 +111,8 @@ func (s Source) WhileSame(ctx context.Context, read func() error, topics ...stri
 	after, failed := s.topicIDs(ctx, topics)
 	for _, topic := range topics {
 		if failed == nil && after[topic] != before[topic] {
-			return fmt.Errorf("topic %s was replaced while it was read, for example by counter resize: try again", topic)
+			return fmt.Errorf("topic %s was replaced while it was read, for example by counter resize: try again",
+				topic)
 		}
 	}
 	return err

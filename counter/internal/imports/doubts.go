@@ -10,6 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
@@ -29,12 +30,13 @@ type Answers struct {
 	BringBack  bool // what was erased or taken back may return
 }
 
-// A doubt is a reason why importing a number for a video may not do what the operator expects.
-type doubt struct {
+// A risk is a reason why importing a number for a video may not do what the operator expects.
+type risk struct {
+	code         doubt.Code
 	applies      func(a books.Account, n int64) bool
 	what, advice string
 	answered     bool // an option has settled it, so it is only noted
-	// only, if set, limits the doubt to some files.
+	// only, if set, limits the risk to some files.
 	only func(overlap) bool
 }
 
@@ -65,8 +67,9 @@ func (o overlap) ofTotals() bool { return 10*o.inTotals >= 9*o.likes || 2*o.equa
 // ofPairs reports whether the fleet could have most of the file's pairs.
 func (o overlap) ofPairs() bool { return 2*o.inPairs >= o.likes }
 
-func erased(answered bool) doubt {
-	return doubt{
+func erased(answered bool) risk {
+	return risk{
+		code:    doubt.ErasedVideos,
 		applies: func(a books.Account, _ int64) bool { return a.WasErased }, what: "were erased",
 		advice: "Leave their rows out, or pass --bring-back if their likes are to return", answered: answered,
 	}
@@ -90,11 +93,13 @@ func CheckTotals(
 			return nil, err
 		}
 	}
-	imported := doubt{
+	imported := risk{
+		code:    doubt.ImportedBefore,
 		applies: isImported, what: "have imported likes already", answered: answers.Add,
 		advice: "If the file corrects or includes those likes, pass --set. If it has other likes, pass --add",
 	}
-	clicked := doubt{
+	clicked := risk{
+		code:    doubt.CountedBefore,
 		applies: isClicked, only: overlap.ofTotals, answered: answers.Add,
 		what: "may have the file's likes already, as if it were this fleet's export",
 		advice: "If the fleet has counted these likes, there is nothing to import. If they are other likes, " +
@@ -109,7 +114,8 @@ func CheckRestore(ctx context.Context, c *cluster.Cluster, each EachTotal, id wi
 	if err != nil || plan.Begun {
 		return err
 	}
-	_, err = compare(ctx, c, nil, each, doubt{
+	_, err = compare(ctx, c, nil, each, risk{
+		code:    doubt.ImportedBefore,
 		applies: func(a books.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) },
 		what:    "have imported totals already",
 		advice:  "If these include the backup's likes, restore into a new fleet. If they are other likes, pass --add",
@@ -117,7 +123,7 @@ func CheckRestore(ctx context.Context, c *cluster.Cluster, each EachTotal, id wi
 	return err
 }
 
-var errQueued = errors.New("other totals wait in Kafka, and the file cannot be compared with them. " +
+var errQueued = doubt.QueuedTotals.Errorf("other totals wait in Kafka, and the file cannot be compared with them. " +
 	"Start the processors first, or pass --add if the file has other likes")
 
 // checkNoneQueued returns errQueued if the totals of another import wait for a processor.
@@ -171,14 +177,16 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	if err != nil {
 		return nil, unchecked(err)
 	}
-	totals := doubt{
+	totals := risk{
+		code:    doubt.PairsInTotals,
 		applies: func(a books.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
 		what:    "may have imported totals, or likes whose pairs are lost", answered: answers.Add,
 		advice: "If the totals include all of the file's likes, pass --keep-totals. " +
 			"If they are other likes, or only those of an earlier import of pairs, pass --add",
 	}
 	if answers.KeepTotals {
-		totals = doubt{
+		totals = risk{
+			code:    doubt.PairsBeyondTotals,
 			applies: func(a books.Account, n int64) bool { return n > a.Total },
 			what:    "have fewer likes than the file has pairs", answered: answers.EveryRow,
 			advice: "If the totals lack the file's likes, leave out --keep-totals. " +
@@ -190,7 +198,8 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	}
 	forgotten := "the fleet has forgotten the unlikes and erasures from before " +
 		time.UnixMilli(until).UTC().Format(time.RFC3339)
-	imported := doubt{
+	imported := risk{
+		code:    doubt.ForgottenRemovals,
 		applies: isImported, what: "have imported likes, although " + forgotten, answered: answers.BringBack,
 		advice: "Leave out the rows of viewers who were erased or took their likes back, and then pass --bring-back",
 	}
@@ -207,23 +216,23 @@ func hasImportedTotal(a books.Account, totalsAdded bool) bool {
 	return a.Total > a.Share && a.Imported > 0 && (totalsAdded || a.Imported > a.Share)
 }
 
-// compare returns the lines of [Unmatched] and the answered doubts that apply to a video, or an error with those that
+// compare returns the lines of [Unmatched] and the answered risks that apply to a video, or an error with those that
 // are not answered. It reads the pairs unless t is nil.
 func compare(
-	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, each EachTotal, doubts ...doubt,
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, each EachTotal, risks ...risk,
 ) (notes []string, err error) {
 	b, err := c.ReadBooks(ctx, books.Options{Pairs: t.PairsTopic()})
 	if err != nil {
 		return nil, unchecked(err)
 	}
 	defer b.Close()
-	videos, first := make([]int64, len(doubts)), make([]string, len(doubts))
+	videos, first := make([]int64, len(risks)), make([]string, len(risks))
 	var unmatched Unmatched
 	var common overlap
 	err = b.Join(each, func(a books.Account, n int64) error {
 		unmatched.Add(a, 1)
 		common.add(a, n)
-		for i, d := range doubts {
+		for i, d := range risks {
 			if n == 0 || !d.applies(a, n) {
 				continue
 			}
@@ -238,13 +247,13 @@ func compare(
 		return nil, unchecked(err)
 	}
 	notes = unmatched.Lines()
-	for i, d := range doubts {
+	for i, d := range risks {
 		switch found := fmt.Sprintf("videos that %s: %d, such as %s.", d.what, videos[i], first[i]); {
 		case videos[i] == 0, d.only != nil && !d.only(common):
 		case d.answered:
 			notes = append(notes, "Note: "+found)
 		default:
-			err = errors.Join(err, fmt.Errorf("%s %s", found, d.advice))
+			err = errors.Join(err, d.code.Errorf("%s %s", found, d.advice))
 		}
 	}
 	return notes, err

@@ -15,6 +15,7 @@ import (
 	"os"
 	"slices"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/internal/atomicfile"
 )
 
@@ -98,12 +99,13 @@ func (k Kind) compare(path string, old, now Contents) error {
 	switch {
 	case old.Likes == 0 && old.Rows == 0:
 	case old.Unmarked:
-		return fmt.Errorf("%s has no manifest, so it may be your own table: "+
+		return doubt.UnmarkedFile.Errorf("%s has no manifest, so it may be your own table: "+
 			"name another file, move that one away, or add --strict=false", path)
 	case old.Origins != nil && now.Origins != nil && !now.GoesOnFrom(old):
-		return fmt.Errorf("%s is from another %s, or from before this one began anew: %s", path, k.Source, remedy)
+		return doubt.ForeignFile.Errorf("%s is from another %s, or from before this one began anew: %s", path,
+			k.Source, remedy)
 	case old.FarAbove(now):
-		return fmt.Errorf("%s has more than twice as much as the new file: %s", path, remedy)
+		return doubt.LargerFile.Errorf("%s has more than twice as much as the new file: %s", path, remedy)
 	}
 	return nil
 }

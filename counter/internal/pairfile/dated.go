@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
@@ -206,7 +207,8 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	// The cell is ambiguous, as 1.000 and 1,000 are. Only "1,000" in a file that separates its cells with commas needs
 	// no option: where the comma is the decimal mark, spreadsheets separate cells with semicolons.
 	case c.decimal == 0 && (n.Doubt != ',' || !c.in.Commas()):
-		err = errors.New("may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
+		err = doubt.DecimalMark.Errorf("may have a thousands separator or decimals: " +
+			"pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
 	case n.Doubt == c.decimal && n.Value%1000 != 0:
 		err = table.ErrFraction
 	case n.Doubt == c.decimal:

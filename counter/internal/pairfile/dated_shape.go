@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
@@ -121,13 +122,14 @@ func (c *datedChecker) checkShape(options DatedOptions) error {
 	}
 	for i := range c.others {
 		o, read := &c.others[i], c.in.Name(1)
-		doubt := fmt.Sprintf("the column %q has other times than %q, and is not read. If it says when the likes were given, "+
+		question := fmt.Sprintf("the column %q has other times than %q, and is not read. "+
+			"If it says when the likes were given, "+
 			"pass --time-column %s", o.Name, read, terminal.Argument(o.Name))
 		switch c.asTimes(o, options) {
 		case stop:
-			return fmt.Errorf("%s. Otherwise pass --time-column %s", doubt, c.choice(1))
+			return doubt.UnreadTimes.Errorf("%s. Otherwise pass --time-column %s", question, c.choice(1))
 		case note:
-			c.file.notef("Note: %s.", doubt)
+			c.file.notef("Note: %s.", question)
 		case silent:
 		}
 	}
@@ -167,9 +169,9 @@ func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 		"and also --cumulative if that is the total so far", strings.Join(names, ", "), choice)
 	switch {
 	case worst == stop && c.count >= 0:
-		return fmt.Errorf("%s. Otherwise pass --count-column %s", question, c.choice(c.count))
+		return doubt.UnreadCounts.Errorf("%s. Otherwise pass --count-column %s", question, c.choice(c.count))
 	case worst == stop:
-		return fmt.Errorf("%s. If each row is one like, pass --count-column none", question)
+		return doubt.UnreadCounts.Errorf("%s. If each row is one like, pass --count-column none", question)
 	case worst == note:
 		c.unread = question
 		c.file.notef("Note: %s.", question)
@@ -204,10 +206,10 @@ func (c *datedChecker) noteCounts(options DatedOptions) {
 	switch {
 	case s.sameTime == 0:
 	case d.cumulative:
-		c.in.Doubt("rows that repeat a video and a time, and are read as later snapshots: %d. "+
+		c.in.Doubt(doubt.RepeatedTime, "rows that repeat a video and a time, and are read as later snapshots: %d. "+
 			"If they are parts of one total, add them up", s.sameTime)
 	case d.Grain() != "":
-		c.in.Doubt("rows that repeat a video and a time, and are added up: %d. "+
+		c.in.Doubt(doubt.RepeatedTime, "rows that repeat a video and a time, and are added up: %d. "+
 			"If some are copies, or count other things than likes, leave them out", s.sameTime)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/pairs"
@@ -243,7 +244,8 @@ func id(column *table.IDs, line int64, cell table.Cell, what string, valid func(
 	case cell.Null():
 		return nil, fmt.Errorf("the row has no %s: delete such rows", what)
 	case table.SumLabel(id.Text):
-		return nil, fmt.Errorf("the row %q looks like a sum of other rows: delete it or, if that is a %s's id, pass --exact-ids", id.Text, what)
+		return nil, doubt.SumLabel.Errorf("the row %q looks like a sum of other rows: delete it or, "+
+			"if that is a %s's id, pass --exact-ids", id.Text, what)
 	}
 	if err := valid(id.Text); err != nil {
 		return nil, fmt.Errorf("%.40q: %w", id.Text, err)
@@ -257,7 +259,8 @@ func (c *checker) time(line int64, cell table.Cell) (int64, error) {
 	case err != nil:
 		return 0, fmt.Errorf("the time %.40q %w, or %s", bytes.TrimSpace(cell.Text), err, c.withoutTime)
 	case at > c.latest && local:
-		return 0, fmt.Errorf("the time %.40q is in the future in %v: correct it, or pass --time-zone", cell.Text, c.clock.Zone)
+		return 0, doubt.FutureTime.Errorf("the time %.40q is in the future in %v: correct it, or pass --time-zone",
+			cell.Text, c.clock.Zone)
 	case at > c.latest:
 		return 0, fmt.Errorf("the time %.40q is in the future: correct it, or %s", cell.Text, c.withoutTime)
 	case local:

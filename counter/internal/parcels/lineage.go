@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/processor/window"
 )
@@ -123,7 +123,8 @@ func Inherits(ctx context.Context, c *cluster.Cluster, digest [32]byte) (bool, e
 }
 
 // ErrKnownLikes is the error for a file whose likes a fleet has.
-var ErrKnownLikes = errors.New("this fleet has the file's likes already, so they would count twice: it has written the " +
+var ErrKnownLikes = doubt.KnownLikes.Errorf("this fleet has the file's likes already, so they would count twice: " +
+	"it has written the " +
 	"file, goes on from the fleet that has, or has got another file of that fleet")
 
 // CheckLineage returns [ErrKnownLikes] if the fleet has one of a file's names, unless it has them from this very file.

@@ -13,12 +13,12 @@ package repair
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -62,7 +62,8 @@ func (o Options) rule(b *books.Books, see func(books.Account, int64, int64) erro
 	if err != nil || o.Force || !shares.Lost() {
 		return err
 	}
-	return fmt.Errorf("%s, so nothing was changed: %s; to remove these likes instead, %s, and then add --force",
+	return doubt.LostPairs.Errorf("%s, so nothing was changed: %s; to remove these likes instead, %s, "+
+		"and then add --force",
 		shares.Loss(), books.BringPairsBack, SaveFirst)
 }
 
@@ -82,7 +83,8 @@ func checkNoLoss(ctx context.Context, t *viewers.Topics) error {
 	if err != nil || !balance.Lost() {
 		return err
 	}
-	return fmt.Errorf("%s, so nothing was changed: %s; counter repair --force gives them up instead, and changes no total",
+	return doubt.LostPairs.Errorf("%s, so nothing was changed: %s; counter repair --force gives them up instead, "+
+		"and changes no total",
 		balance.Loss(), books.BringPairsBack)
 }
 
@@ -134,7 +136,7 @@ func checkNoRestore(ctx context.Context, c *cluster.Cluster, p *Plan) error {
 	if err != nil || last.State != parcels.Keeping || p.Removed.Sign() == 0 {
 		return err
 	}
-	return fmt.Errorf("%s, so nothing was changed: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
+	return doubt.LostPairs.Errorf("%s, so nothing was changed: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
 }
 
 // look returns the topics of viewers, and whether the shares are recorded.

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // This file decides how a file is read, from its first rows.
@@ -158,14 +160,15 @@ func (r *Reader) describe(w wanted, rows []sampled) error {
 	}
 	data := rows[min(1, len(r.header)):]
 	if len(data) > 0 && w.names(r.header) == 0 && w.standsOut(data) {
-		r.Doubt("line %d looks like a header. If it is one, delete it, or choose the columns by its names", data[0].line)
+		r.Doubt(doubt.HeaderOrRow, "line %d looks like a header. If it is one, delete it, "+
+			"or choose the columns by its names", data[0].line)
 	}
 	for i, c := range w {
 		r.notef("%s: %s", c.Flag, title(r.header, r.places[i]))
 	}
 	if last := w[len(w)-1]; last.Fits != nil && w.names(r.header) == 0 && w[0].Choice == "" && last.Choice == "" &&
 		last.fitsMost(rows, r.places[0]) {
-		return fmt.Errorf("both columns hold numbers, and have no known name: choose with %s. %s",
+		return doubt.UnknownColumns.Errorf("both columns hold numbers, and have no known name: choose with %s. %s",
 			w[0].Flag, listed(r.header, data, r.width))
 	}
 	r.others = make([][]byte, r.width)

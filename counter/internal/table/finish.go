@@ -4,10 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // Doubt records why some rows may not be meant to count, and what to do in that case. [Reader.Finish] reports it.
-func (r *Reader) Doubt(format string, args ...any) {
+func (r *Reader) Doubt(code doubt.Code, format string, args ...any) {
+	r.codes = append(r.codes, code)
 	r.doubts = append(r.doubts, fmt.Sprintf(format, args...))
 }
 
@@ -15,7 +18,8 @@ func (r *Reader) Doubt(format string, args ...any) {
 // set. The error has all of them, because that one option settles them all.
 func (r *Reader) Finish() (notes []string, err error) {
 	if r.headless {
-		return nil, fmt.Errorf("line %d looks like a header, but the next row has the same words in the columns that are read. "+
+		return nil, doubt.HeaderOrRow.Errorf("line %d looks like a header, but the next row has the same words in "+
+			"the columns that are read. "+
 			"If it is a row too, add a header above it, with other names than those words, and choose the columns by name", r.top)
 	}
 	r.finishColumns()
@@ -26,18 +30,20 @@ func (r *Reader) Finish() (notes []string, err error) {
 		r.notef("skipped as repeated headers: %d, the first on line %d", s.Count, s.Line)
 	}
 	if s := r.alike; s.Count > 0 {
-		r.Doubt("rows that may repeat the header: %d, the first on line %d. If they do, delete them", s.Count, s.Line)
+		r.Doubt(doubt.RepeatedHeader, "rows that may repeat the header: %d, the first on line %d. If they do, "+
+			"delete them", s.Count, s.Line)
 	}
 	if s := r.long; s.Count > 0 {
-		r.Doubt("rows with more cells than the first, where the extra cells are empty: %d, the first on line %d. "+
+		r.Doubt(doubt.ExtraCells, "rows with more cells than the first, where the extra cells are empty: %d, "+
+			"the first on line %d. "+
 			"If a cell there holds the separator, put quotes around it", s.Count, s.Line)
 	}
 	if r.doubts != nil && !r.everyRow {
-		return nil, errors.New(strings.Join(r.doubts, ".\n") +
-			".\nIf the rows are right as they stand, pass --every-row")
+		return nil, doubt.Mark(errors.New(strings.Join(r.doubts, ".\n")+
+			".\nIf the rows are right as they stand, pass --every-row"), r.codes...)
 	}
-	for _, doubt := range r.doubts {
-		r.notef("settled by --every-row: %s", doubt)
+	for _, text := range r.doubts {
+		r.notef("settled by --every-row: %s", text)
 	}
 	return r.notes, nil
 }
@@ -58,7 +64,7 @@ func (r *Reader) finishColumns() {
 		case marks && r.Totals: // it usually describes the video, whose total is right all the same
 			r.notef("Note: "+others+".", c.describe())
 		case marks:
-			r.Doubt(others, c.describe())
+			r.Doubt(doubt.OtherRows, others, c.describe())
 		case r.timeFlag != "" && c.holdsTimes():
 			r.notef("Note: %s. If these are the times of the likes, choose it with %s.", c.describe(), r.timeFlag)
 		}

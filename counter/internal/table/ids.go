@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"unicode/utf8"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 const (
@@ -53,16 +55,20 @@ func (c *IDs) Check(line int64, cell Cell, id ID) error {
 		return nil
 	}
 	if cell.Kind == bare && missing(id.Text) {
-		return fmt.Errorf("the id %q looks like a missing value: delete such rows or, if it is an id, put it in quotes", id.Text)
+		return doubt.NullID.Errorf("the id %q looks like a missing value: delete such rows or, if it is an id, "+
+			"put it in quotes", id.Text)
 	}
 	if cell.Kind == bare && inApostrophes(id.Text) {
-		return fmt.Errorf("the id %q stands in single quotes: remove them or, if they are part of the id, pass --exact-ids", id.Text)
+		return doubt.QuotedID.Errorf("the id %q stands in single quotes: remove them or, "+
+			"if they are part of the id, pass --exact-ids", id.Text)
 	}
 	if isDamaged(id.Text) && !c.Exported {
-		return fmt.Errorf("the id %q has U+FFFD, which stands for a damaged character: correct it or, if the id is right, pass --exact-ids", id.Text)
+		return doubt.DamagedID.Errorf("the id %q has U+FFFD, which stands for a damaged character: correct it or, "+
+			"if the id is right, pass --exact-ids", id.Text)
 	}
 	if what := Mangled(id.Text); what != "" {
-		return fmt.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what, asText)
+		return doubt.MangledID.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what,
+			asText)
 	}
 	if n := LostDigits(id.Text); n > 0 {
 		c.lost += n
@@ -80,7 +86,8 @@ func inApostrophes(id []byte) bool { return len(id) > 2 && id[0] == '\'' && id[l
 // Finish judges the column after its last row, and returns notes for people.
 func (c *IDs) Finish() (notes []string, err error) {
 	if c.lost >= lostDigits && !c.intact {
-		return nil, fmt.Errorf("line %d: the id %q, like every long number here, has only zeros after 15 digits, as if a spreadsheet had rounded it: %s",
+		return nil, doubt.MangledID.Errorf("line %d: the id %q, like every long number here, "+
+			"has only zeros after 15 digits, as if a spreadsheet had rounded it: %s",
 			c.zeros.Line, c.zeros.Text, asText)
 	}
 	if s := c.changed; s.Count > 0 {
@@ -92,7 +99,7 @@ func (c *IDs) Finish() (notes []string, err error) {
 
 // NoVideos returns the error for a column that was left over for the videos, but seems to hold times or counts.
 func NoVideos(guessed Head) error {
-	return fmt.Errorf("values such as %.40q would be read as videos, but look like times or counts. "+
+	return doubt.UnlikelyColumn.Errorf("values such as %.40q would be read as videos, but look like times or counts. "+
 		"If the table has no column of videos, add one. If they are ids, name their column with --video-column", guessed.First.Text)
 }
 

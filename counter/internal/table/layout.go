@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // A Column describes a column that the caller wants.
@@ -237,7 +239,7 @@ func (w wanted) place(header []Cell, rows []sampled, width int) ([]int, error) {
 			continue
 		}
 		if why := c.doubt(all[places[i]], all); why != "" {
-			err = fmt.Errorf("%s: choose with %s", why, c.Flag)
+			err = doubt.UnlikelyColumn.Errorf("%s: choose with %s", why, c.Flag)
 		}
 	}
 	if err != nil {
@@ -267,10 +269,11 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 		}
 		switch {
 		case len(found) > 1:
-			return nil, fmt.Errorf("columns %s and %s could both be meant: choose one with %s",
+			return nil, doubt.UnknownColumns.Errorf("columns %s and %s could both be meant: choose one with %s",
 				title(header, found[0]), title(header, found[1]), c.Flag)
 		case len(found) == 1 && slices.Contains(places[:i], found[0]):
-			return nil, fmt.Errorf("column %s is wanted twice: choose another with %s", title(header, found[0]), c.Flag)
+			return nil, doubt.UnknownColumns.Errorf("column %s is wanted twice: choose another with %s",
+				title(header, found[0]), c.Flag)
 		case len(found) == 1:
 			places[i] = found[0]
 		case c.Choice != "":
@@ -288,7 +291,7 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 		for _, i := range open {
 			flags = append(flags, w[i].Flag)
 		}
-		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s%s",
+		return nil, doubt.UnknownColumns.Errorf("cannot tell which columns to read: choose with %s%s",
 			strings.Join(flags, " and "), w[:open[len(open)-1]+1].orNone())
 	}
 	if last := w[open[len(open)-1]]; len(open) == 2 && !last.fitsMost(rows, free[1]) && last.fitsMost(rows, free[0]) {

@@ -12,6 +12,8 @@ import (
 	"slices"
 
 	"github.com/spf13/pflag"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 const (
@@ -93,6 +95,7 @@ type Reader struct {
 	optional int    // the index of the cell that may be missing, or 0
 	notes    []string
 	doubts   []string
+	codes    []doubt.Code // of the doubts
 	everyRow bool
 	long     Sighting // rows with empty cells beyond the last column
 	skipped  Sighting // rows without data
@@ -255,7 +258,8 @@ func (r *Reader) readRow() (n int, isData bool, err error) {
 		case c.Kind == stray:
 			return 0, false, errStray
 		case r.doubt && bytes.Contains(c.Text, []byte(`\\`)):
-			return 0, false, fmt.Errorf("`%.60s` has two backslashes: if they are meant, pass --backslashes text", c.Text)
+			return 0, false, doubt.Backslashes.Errorf("`%.60s` has two backslashes: if they are meant, "+
+				"pass --backslashes text", c.Text)
 		case c.Kind == bare && r.Manifest != nil: // an export has no other program's spellings
 			r.cells[i].Kind = quoted
 		}

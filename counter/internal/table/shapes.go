@@ -1,8 +1,9 @@
 package table
 
 import (
-	"errors"
 	"regexp"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // A shape is a kind of text that holds a table, but is none.
@@ -45,5 +46,5 @@ func shapeOf(data []byte) *shape {
 
 // refusal names the shape. The second sentence is for a table that only looks like it.
 func (s *shape) refusal(otherwise string) error {
-	return errors.New("the file is " + s.what + "\nIf it is a table after all, " + otherwise)
+	return doubt.NoTable.Errorf("the file is %s\nIf it is a table after all, %s", s.what, otherwise)
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // The errors of [Cell.Time] complete a sentence about the cell.
@@ -13,9 +15,10 @@ var (
 	errNoTime = errors.New("has no known form: write it as 2024-01-31T23:59:00Z")
 	errUnit   = errors.New("is no Unix time since 1990: write it as 2024-01-31T23:59:00Z")
 	errNoDate = errors.New("is not in the calendar, or before 1970")
-	errOrder  = errors.New("may begin with its day or its month: pass --date-order dmy or --date-order mdy")
+	errOrder  = doubt.DateOrder.Errorf("may begin with its day or its month: pass --date-order dmy or --date-order mdy")
 	// 24/11/26 may also begin with its year.
-	errShortYear = errors.New("has a year of two digits: if that comes last, pass --date-order dmy or --date-order mdy")
+	errShortYear = doubt.DateOrder.Errorf("has a year of two digits: if that comes last, " +
+		"pass --date-order dmy or --date-order mdy")
 )
 
 var (

@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"strings"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/likes"
 )
@@ -79,7 +80,8 @@ func (c *checker) row(line int64, video, total table.Cell) error {
 	case nameless && !c.in.Totals:
 		return errors.New("the row has no video: delete such rows")
 	case isSum && !c.in.Totals:
-		return fmt.Errorf("%s: delete it or, if that is a video's id, pass --exact-ids", unnamed(string(id.Text)))
+		return doubt.SumLabel.Errorf("%s: delete it or, if that is a video's id, pass --exact-ids",
+			unnamed(string(id.Text)))
 	}
 	n, err := c.total(line, total)
 	if err != nil {
@@ -180,14 +182,14 @@ func (c *checker) finish() error {
 
 // chooseDecimal decides what totals such as 1.234 mean.
 func (c *checker) chooseDecimal(commas bool) error {
-	doubt := c.point.doubt
-	if doubt.Count == 0 {
-		doubt = c.comma.doubt
+	first := c.point.doubt
+	if first.Count == 0 {
+		first = c.comma.doubt
 	}
 	point, comma := c.point.proof.Count > 0, c.comma.proof.Count > 0
 	f := c.file
 	switch chosen := c.options.DecimalMark; {
-	case doubt.Count == 0:
+	case first.Count == 0:
 		return nil
 	case chosen == "point", chosen == "" && point && !comma:
 		f.decimal = '.'
@@ -196,8 +198,9 @@ func (c *checker) chooseDecimal(commas bool) error {
 	case commas && !comma && c.point.doubt.Count == 0: // where the comma is the decimal mark, files have semicolons
 		f.decimal = '.'
 	default:
-		return fmt.Errorf("line %d: the total %q may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is",
-			doubt.Line, doubt.Text)
+		return doubt.DecimalMark.Errorf("line %d: the total %q may have a thousands separator or decimals: "+
+			"pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is",
+			first.Line, first.Text)
 	}
 	m := c.mark(f.decimal)
 	if s := m.fraction; s.Count > 0 {
@@ -224,12 +227,12 @@ func (c *checker) checkSumRow() error {
 		f.notef("skipped as the sum of the other rows: line %d", r.line)
 		return nil
 	}
-	remedy := "delete it"
-	if r.video != "" {
-		remedy += " or, if that is a video's id, pass --exact-ids"
+	err := fmt.Errorf("line %d: %s, and the others add up to %d, not %d: delete it",
+		r.line, unnamed(r.video), sum, f.settle(r.total))
+	if r.video == "" {
+		return err
 	}
-	return fmt.Errorf("line %d: %s, and the others add up to %d, not %d: %s",
-		r.line, unnamed(r.video), sum, f.settle(r.total), remedy)
+	return doubt.SumLabel.Errorf("%w or, if that is a video's id, pass --exact-ids", err)
 }
 
 // see takes the total of a video, after its rows were merged.
@@ -253,9 +256,10 @@ func (c *checker) doubtEnds() {
 		switch {
 		case r.line == 0, i > 0 && bytes.Equal(r.video, c.ends[0].video):
 		case table.SumLabel(bytes.ReplaceAll(r.video, []byte(softHyphen), nil)):
-			c.in.Doubt("line %d is named like a row of sums. If it is one, delete it", r.line)
+			c.in.Doubt(doubt.SumRow, "line %d is named like a row of sums. If it is one, delete it", r.line)
 		case addsUp && c.liked > several:
-			c.in.Doubt("line %d has the video %.40q, whose total is the sum of all others. If it is a row of sums, delete it",
+			c.in.Doubt(doubt.SumRow, "line %d has the video %.40q, whose total is the sum of all others. "+
+				"If it is a row of sums, delete it",
 				r.line, r.video)
 		case addsUp && c.file.Videos > 2:
 			c.file.notef("Note: line %d is read as a video, but its total is the sum of all other rows. "+

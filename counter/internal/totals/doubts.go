@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 )
 
@@ -61,7 +62,8 @@ func checkGuesses(guessed []table.Head) error {
 		return table.NoVideos(video)
 	}
 	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.BeginsWithTime() {
-		return fmt.Errorf("values such as %.40q would be read as totals, but look like times. If each row is one like, "+
+		return doubt.UnlikelyColumn.Errorf("values such as %.40q would be read as totals, but look like times. "+
+			"If each row is one like, "+
 			"pass --total-column none. If they are totals, name their column with --total-column", total.First.Text)
 	}
 	return nil
@@ -71,7 +73,8 @@ func checkGuesses(guessed []table.Head) error {
 func doubtUnreadTotals(in *table.Reader) {
 	in.EachIgnored(func(_ int, name string, _ table.Cell) {
 		if (table.Head{Name: name}).Is(slices.Concat(totalNames...)...) {
-			in.Doubt("the column %.40q is not read. If it has each row's likes, choose it with --total-column", name)
+			in.Doubt(doubt.UnreadTotals, "the column %.40q is not read. If it has each row's likes, "+
+				"choose it with --total-column", name)
 		}
 	})
 }

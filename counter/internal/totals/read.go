@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/spool"
 )
@@ -229,7 +230,8 @@ func (f *File) Each(see func(video []byte, total int64) error) error {
 		case "last":
 			total = n
 		default:
-			return fmt.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d: delete one, or pass --duplicates sum, max or last; "+
+			return doubt.RepeatedVideo.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d: "+
+				"delete one, or pass --duplicates sum, max or last; "+
 				"if each row is one like, pass --total-column none instead, or --pairs if it names the viewer",
 				line, key, n, total, first)
 		}
