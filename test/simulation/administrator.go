@@ -163,22 +163,23 @@ func (w *world) deleteGroups() {
 // alterTopics gives some topics weaker settings than the processors would choose. None of
 // these settings loses a record, so counting must go on.
 func (w *world) alterTopics(rng random) {
-	cl := w.client()
-	defer cl.Close()
-	alter := func(topic, name, value string) {
-		w.note("%s gets %s=%s", topic, name, value)
-		change := []kadm.AlterConfig{{Name: name, Value: &value}}
-		altered, err := kadm.NewClient(cl).AlterTopicConfigs(context.Background(), change, topic)
-		if err == nil {
-			err = altered[0].Err
-		}
-		if err != nil {
-			w.addViolation("alter %s: %v", topic, err)
-		}
-	}
 	if w.plan.retention == 0 {
-		alter(w.topics.Ingestion, "retention.ms", "3600000") // longer than any world lasts
+		w.alterTopic(w.topics.Ingestion, "retention.ms", "3600000") // longer than any world lasts
 	}
 	written := []string{w.topics.Repartition, w.topics.Changelog, w.topics.Live, w.topics.Aggregations[0]}
-	alter(pick(rng, written), "max.message.bytes", "20000")
+	w.alterTopic(pick(rng, written), "max.message.bytes", "20000")
+}
+
+func (w *world) alterTopic(topic, name, value string) {
+	cl := w.client()
+	defer cl.Close()
+	w.note("%s gets %s=%s", topic, name, value)
+	change := []kadm.AlterConfig{{Name: name, Value: &value}}
+	altered, err := kadm.NewClient(cl).AlterTopicConfigs(context.Background(), change, topic)
+	if err == nil {
+		err = altered[0].Err
+	}
+	if err != nil {
+		w.addViolation("alter %s: %v", topic, err)
+	}
 }

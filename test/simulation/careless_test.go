@@ -3,6 +3,7 @@ package simulation
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,19 +27,11 @@ func TestCarelessOperator(t *testing.T) {
 			})
 		}
 	})
-	report(t, &sum)
-	if int(last-first)+1 < len(slips) {
-		return
-	}
-	want := []string{"slips that were refused", "stores set aside", "kills", "final counts"}
+	want := slices.Clone(carelessStates)
 	for _, s := range slips {
 		want = append(want, "slips: "+s.name)
 	}
-	for _, what := range want {
-		if sum.n[what] == 0 {
-			t.Errorf("the event %q occurred in no world, so the simulation no longer tests that case", what)
-		}
-	}
+	wantStates(t, &sum, len(slips), want)
 }
 
 func runCareless(t *testing.T, seed uint64, sum *counters) {
@@ -66,9 +59,5 @@ func runCareless(t *testing.T, seed uint64, sum *counters) {
 	}
 	stopLikes()
 	o.wantExact(o.world)
-	o.counters.mu.Lock()
-	defer o.counters.mu.Unlock()
-	for what, n := range o.counters.n {
-		sum.addN(what, n)
-	}
+	sum.addWorld(o.world)
 }

@@ -79,6 +79,9 @@
 //   - memory is too small for the videos of a window, bandwidth is low, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
+// In every fourth world, the repartition topic takes only small batches, so commits have several. After the faults,
+// a stranger's transaction begins between two of them, and the books are read meanwhile.
+//
 // In half of the worlds, the retention is 20 seconds, so processors trim the likes and intents during these faults.
 // Some of their likes are dated two days ago, or a year ahead.
 // After the faults, those without gateways have an outage of all processors that is longer than the retention.
@@ -173,6 +176,8 @@
 //	    back change the site's sum, which gets a bot's likes, their removal, and their return
 //	I17 likes and intents are deleted soon after they have been final for the retention
 //	I18 no like or intent is deleted within the retention after its arrival
+//	I19 the books, which counter reads for backups, imports, merges and repairs, have whole commits, and all that
+//	    they could see. Each viewers' share in them equals the pairs. At the end, they equal the topics (books.go)
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves
@@ -180,6 +185,11 @@
 //
 // A running count never exceeds the number of likes sent, and decreases only if likes are taken
 // back or the video is erased. The last running count of each video is right.
+//
+// # Rare states
+//
+// A world counts the faults and the rare states that it reaches. rare_test.go lists them, and the usual seeds of a test
+// must together reach all of that test's. Fewer seeds need not.
 //
 // # What the simulation cannot do
 //

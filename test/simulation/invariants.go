@@ -62,6 +62,7 @@ func (w *world) judge() []string {
 		j.prompt()
 	}
 	j.shares()
+	j.lastBooks()
 	j.overview(finals)
 	j.views()
 	w.counters.addN("aborted transactions", j.snapshot.aborts)

@@ -29,14 +29,11 @@ func TestLikers(t *testing.T) {
 			})
 		}
 	})
-	report(t, &sum)
-	if first == 1 && last >= 5 {
-		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
-			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents",
-			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers",
-			"moved pairs", "chores that ended halfway", "outages longer than the retention", "trimmed records",
-			"waits of VIEWER longer than the retention")
+	enough := 400 // of a random draw
+	if first == 1 {
+		enough = 5
 	}
+	wantStates(t, &sum, enough, likerStates)
 }
 
 // In this world, the broker restarts under running processors, and forgets what they joined their groups with.

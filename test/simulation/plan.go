@@ -18,7 +18,7 @@ type plan struct {
 	videos                                            int
 	shortInterval                                     time.Duration
 	pane, grace, idle, retention                      time.Duration
-	chunkRecords, liveBudget                          int
+	chunkRecords, liveBudget, batchBytes              int
 	chaos                                             time.Duration // how long faults strike
 	faultEvery                                        time.Duration // on average
 	likeEvery                                         time.Duration // on average, between two bursts
@@ -62,6 +62,7 @@ func (p *plan) fields() []planField {
 		{"short-interval", &p.shortInterval, "time between two transactions while they are quick; with 0s, it is always 100ms"},
 		{"chunk-records", &p.chunkRecords, "most records in one chunk; 0 means the processor's default limit"},
 		{"live-budget", &p.liveBudget, "running counts per second and partition, at most; 0 means 500"},
+		{"batch-bytes", &p.batchBytes, "max.message.bytes of the repartition topic under faults; 0 sets none"},
 		{"chaos", &p.chaos, "how long faults strike"},
 		{"fault-every", &p.faultEvery, "time between two strikes, on average"},
 		{"like-every", &p.likeEvery, "time between two bursts of likes, on average"},
@@ -228,6 +229,9 @@ func randomPlan(seed uint64) plan {
 	}
 	if seed%16 == 3 {
 		p.widen()
+	}
+	if seed%4 == 1 && p.latency <= nearLatency { // odd seeds have no hostile batches, which need more room
+		p.batchBytes = smallBatch
 	}
 	p.trimSoon(w.rand("retention", 0))
 	return p

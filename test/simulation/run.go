@@ -25,6 +25,7 @@ func (w *world) runChaos() []string {
 	}
 	time.Sleep(5*time.Second + w.plan.farStart())
 	w.prepareChores()
+	w.limitBatches(w.plan.batchBytes)
 	ctx, stop := context.WithCancel(context.Background())
 	var liking sync.WaitGroup
 	liking.Go(func() {
@@ -39,9 +40,14 @@ func (w *world) runChaos() []string {
 	others.Go(w.fillDisk)
 	others.Go(w.floodLikes)
 	others.Go(w.tryChores)
+	others.Go(w.makeLargeCommits)
+	others.Go(w.readBooksUnderFaults)
 	w.injectFaults(w.plan.chaos)
 	others.Wait()
 	w.heal()
+	w.readBooksInACommit()
+	w.judgeBooksSoFar()
+	w.limitBatches(1 << 20)
 	for _, name := range w.plan.interferences {
 		w.interfere(name)
 	}
@@ -68,13 +74,19 @@ func (w *world) runChaos() []string {
 	stop()
 	liking.Wait()
 	w.crowd.busy.Wait()
-	return w.verdict()
+	w.waitForWindows()
+	w.readLastBooks()
+	return w.stopAndJudge()
 }
 
 // verdict waits until all windows are final, stops the processors, and returns the
 // violations.
 func (w *world) verdict() []string {
 	w.waitForWindows()
+	return w.stopAndJudge()
+}
+
+func (w *world) stopAndJudge() []string {
 	w.readAllPairs()
 	w.checkTrimmed()
 	w.calmSince.Store(nil)

@@ -3,9 +3,7 @@ package simulation
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"os"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,7 +25,7 @@ func TestSimulation(t *testing.T) {
 	var sum counters
 	if *onlySeed > 0 {
 		runRandom(t, randomPlan(*onlySeed), &sum)
-		report(t, &sum)
+		wantStates(t, &sum, enoughWorlds(*onlySeed), randomStates)
 		return
 	}
 	n := *seeds
@@ -43,10 +41,7 @@ func TestSimulation(t *testing.T) {
 			})
 		}
 	})
-	report(t, &sum)
-	if meetsAllFaults(*firstSeed, n) {
-		wantAllFaults(t, &sum)
-	}
+	wantStates(t, &sum, enoughWorlds(*firstSeed), randomStates)
 }
 
 // TestOneWorld runs the first random world, for the race detector.
@@ -65,11 +60,7 @@ func runRandom(t *testing.T, p plan, sum *counters) {
 		p.chaos /= 3 // a short story is enough for the race detector
 	}
 	verdict, w := runPlan(t, p, logStory(t, *onlySeed > 0))
-	w.counters.mu.Lock()
-	for what, n := range w.counters.n {
-		sum.addN(what, n)
-	}
-	w.counters.mu.Unlock()
+	sum.addWorld(w)
 	if len(verdict) == 0 {
 		return
 	}
@@ -145,45 +136,11 @@ func runPlanFile(t *testing.T, file string) {
 	}
 }
 
-// report prints how often each kind of event happened in all worlds.
-func report(t *testing.T, sum *counters) {
-	for _, what := range slices.Sorted(maps.Keys(sum.n)) {
-		t.Logf("%8d %s", sum.n[what], what)
-	}
-}
-
-// meetsAllFaults reports whether n worlds, from the seed first on, must meet each kind of event. The seeds 1 to 16
+// enoughWorlds returns how many worlds, from the seed first on, must reach each of the randomStates. The seeds 1 to 16
 // are known to. Other seeds are a random draw, in which only one world in 52 has an unclean election.
-func meetsAllFaults(first uint64, n int) bool {
+func enoughWorlds(first uint64) int {
 	if first == 1 {
-		return n >= 16
+		return 16
 	}
-	return n >= 400
-}
-
-// wantAllFaults checks that each kind of event happened at least once. Without this check,
-// the worlds could stop producing a kind of fault, and nobody would notice.
-func wantAllFaults(t *testing.T, sum *counters) {
-	wantEvents(t, sum,
-		"kills", "kills of a leader with open windows", "kills between commit and store", "standbys that took over",
-		"standbys that took over an ingestion partition", "lost responses",
-		"tasks that were fenced", "processes that outlived their session", "aborted transactions", "late likes",
-		"restores from nothing", "emptied stores", "damaged stores", "stores that lost writes", "false assignments",
-		"clean stops", "members that joined or left", "members taken for dead", "dead letters", "likes without a response", "repeated likes that were not counted again", "likes taken back", "fences by another producer",
-		"partitions added", "slow readers", "strangers", "hold-ups", "worlds with a wrong clock", "likes in a running count in time", "interferences of an administrator", "likes that Kafka has lost", "gateways that were stopped",
-		"gateways that were killed", "faults of gateways", "values that viewers got in time", "windows that viewers did not miss", "times that the broker was away", "errors that the broker returned",
-		"hostile batches", "dead letters of whole batches", "leaders that moved", "cut links", "unclean elections",
-		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
-		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
-		"likes right after a hold-up", "worlds with a far broker", "folders of gateways compared with a new gateway",
-		"outages longer than the retention", "trimmed records",
-	)
-}
-
-func wantEvents(t *testing.T, sum *counters, events ...string) {
-	for _, what := range events {
-		if sum.n[what] == 0 {
-			t.Errorf("the event %q occurred in no world, so the simulation no longer tests that case", what)
-		}
-	}
+	return 400
 }

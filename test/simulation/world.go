@@ -57,6 +57,9 @@ type world struct {
 	repaired bool       // a repair has finished, and no share has drifted since
 	restored []restored // what backups have become in other worlds
 
+	booksRead []*booksRead // before an administrator interferes
+	lastBooks *booksRead   // nil in a story
+
 	crowd     crowd
 	healed    atomic.Bool               // whether the injected faults, such as a slow disk, have ended
 	calmSince atomic.Pointer[time.Time] // all processors must be ready from this time on; nil turns the check off
