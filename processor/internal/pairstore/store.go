@@ -1,5 +1,5 @@
-// Package pairstore keeps the rows of one VIEWER task, in RocksDB or in memory. A store is a copy of a
-// partition of the topic of likes, and the last one if Kafka loses that. It has no log of its own, so a crash takes it
+// Package pairstore keeps the rows of one VIEWER task, in memory or, with package pairrocks, in RocksDB. A store is a
+// copy of a partition of the topic of pairs, and the last one if Kafka loses that. It has no log of its own, so a crash takes it
 // back to an earlier Apply.
 package pairstore
 
@@ -7,7 +7,7 @@ import "distributed-counter/internal/format/pairs"
 
 // Head says what a store is a copy of, and how far that copy goes. An empty store has the zero Head.
 type Head struct {
-	Topic    [16]byte // the id of the topic of likes
+	Topic    [16]byte // the id of the topic of pairs
 	Next     int64    // the offset after the last record that was applied
 	Epoch    int32    // the leader epoch of that record, or -1
 	Current  int64    // in Unix milliseconds: the store has missed no tombstone from before then
@@ -26,6 +26,8 @@ type Store interface {
 	Lookup(rows []pairs.Row) error
 	// Likes appends the pairs of a viewer, in no particular order.
 	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	// MostPairs returns a number that the pairs of a viewer do not exceed. It reads nothing from the disk.
+	MostPairs(viewer string) int
 	// Scan looks at up to n rows from a cursor on, and returns the pairs among them that are of one of the videos,
 	// and the next cursor. The first cursor is nil, and so is the one after the last row. If videos is nil, it
 	// returns all rows, with the tallies.
