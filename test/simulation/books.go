@@ -182,47 +182,51 @@ func commitsIn(log []*seen) (whole []*commit, begun map[int]*commit) {
 func (w *world) judgeBooksSoFar() {
 	topic := w.topics.Repartition
 	w.observeAll(topic)
+	w.observeAll(w.topics.Ingestion)
 	s := w.observer.snapshot()
 	commits := make(map[int32][]*commit)
 	for _, p := range s.partitions(topic) {
-		var log []*seen // also behind an open transaction
-		for _, r := range s.parts[topicPartition{topic, p}] {
-			if r.outcome == committed {
-				log = append(log, r)
-			}
-		}
-		commits[p], _ = commitsIn(log)
+		commits[p], _ = commitsIn(s.committed(topicPartition{topic, p}))
 		for _, c := range commits[p] {
 			if c.batches > 1 {
 				w.counters.add("commits of several batches")
 			}
 		}
 	}
+	var viewersSums []*seen
+	for _, p := range s.partitions(w.topics.Ingestion) {
+		for _, r := range s.committed(topicPartition{w.topics.Ingestion, p}) {
+			if header(r.Headers, "viewer-time") != "" {
+				viewersSums = append(viewersSums, r)
+			}
+		}
+	}
 	for _, r := range w.booksRead {
-		w.judgeBooks(r, commits)
+		w.judgeBooks(r, commits, viewersSums)
 	}
 }
 
 // judgeBooks compares a read with the commits of each repartition partition. The books say up to which offsets they
 // have the likes. They must have exactly the commits before those, and lack none that they could see.
-func (w *world) judgeBooks(r *booksRead, commits map[int32][]*commit) {
+// They may also have later sums of VIEWER: those of the pairs that they have read.
+func (w *world) judgeBooks(r *booksRead, commits map[int32][]*commit, viewersSums []*seen) {
 	others := make(map[string]bounds)
 	for p, all := range commits {
 		for _, c := range all {
 			for _, d := range c.deltas {
-				n := int64(d.likes) - int64(d.unlikes)
-				switch included := c.next <= r.summed(d.video, c.ingestion); {
-				case !included && c.first < r.visible[p]:
-					w.addViolation("I19: the books of %v leave out the commit at offset %d of repartition partition "+
-						"%d, "+
+				if c.next <= r.summed(d.video, c.ingestion) {
+					others[d.video] = others[d.video].plus((int64(d.likes)-int64(d.unlikes))*d.kind.onOthers(), true)
+				} else if c.first < r.visible[p] {
+					w.addViolation("I19: the books of %v leave out the commit at offset %d of repartition partition %d, "+
 						"which they could see", r.at, c.first, p)
 					return
-				case included && d.kind == other:
-					others[d.video] = others[d.video].plus(n, true)
-				case d.kind == moved: // the books also have the later sums of the pairs that they have read
-					others[d.video] = others[d.video].plus(-n, included)
 				}
 			}
+		}
+	}
+	for _, sum := range viewersSums {
+		if v := string(sum.Value); sum.Offset >= r.summed(v, sum.Partition) {
+			others[v] = others[v].plus(countOf(sum)*kindOf(sum).onOthers(), false)
 		}
 	}
 	for v := range union(r.accounts, others) {

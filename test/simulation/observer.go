@@ -272,6 +272,11 @@ func (s snapshot) read(at topicPartition) []*seen {
 	return out
 }
 
+// committed returns the committed records of a partition, also those that an open transaction hides.
+func (s snapshot) committed(at topicPartition) []*seen {
+	return slices.DeleteFunc(slices.Clone(s.parts[at]), func(r *seen) bool { return r.outcome != committed })
+}
+
 // topic returns the committed records of all partitions of a topic, partition
 // by partition.
 func (s snapshot) topic(name string) []*seen {

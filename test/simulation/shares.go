@@ -22,6 +22,9 @@ func kindOf(r *seen) kind { return kind(header(r.Headers, "viewer-share")) }
 
 func (k kind) inWindows() bool { return k == other || k == clicked }
 
+// onOthers returns by how much one like of this kind changes the other likes.
+func (k kind) onOthers() int64 { return map[kind]int64{other: 1, moved: -1}[k] }
+
 // account is what the topics say of a video at the end.
 type account struct{ total, share, pairs int64 }
 
@@ -84,7 +87,7 @@ func (j *judge) otherLikes(from, to time.Time) map[string]bounds {
 	}
 	all, known := make(map[string]bounds), make(map[keyed]bool)
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
-		v, n := string(r.Value), countOf(r)*map[kind]int64{other: 1, moved: -1}[kindOf(r)]
+		v, n := string(r.Value), countOf(r)*kindOf(r).onOthers()
 		like := keyed{r.Partition, v, header(r.Headers, "idempotency-key")}
 		again := like.key != "" && known[like]
 		if invalidReason(r) != "" || r.at.After(to) || again && !j.w.forgot {

@@ -60,8 +60,8 @@ func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) 
 func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
 	for _, p := range slices.Sorted(maps.Keys(next)) {
 		goal := kadm.ListedOffset{Topic: t.Config.Intents, Partition: p, Offset: next[p]}
-		err := t.Cluster.Await(ctx, t.Config.Group, ErrStopped, goal, func() (int64, error) { return t.handled(ctx, p) })
-		if err != nil {
+		reached := func() (int64, error) { return t.handled(ctx, p) }
+		if err := t.Cluster.Await(ctx, t.Config.Group, ErrStopped, goal, reached); err != nil {
 			return err
 		}
 	}
