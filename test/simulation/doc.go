@@ -79,7 +79,7 @@
 //   - memory is too small for the videos of a window, bandwidth is low, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
-// In every fourth world, the repartition topic takes only small batches, so commits have several. After the faults,
+// In some worlds, the repartition topic takes only small batches, so commits have several. After the faults,
 // a stranger's transaction begins between two of them, and the books are read meanwhile.
 //
 // In half of the worlds, the retention is 20 seconds, so processors trim the likes and intents during these faults.

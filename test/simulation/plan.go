@@ -230,7 +230,8 @@ func randomPlan(seed uint64) plan {
 	if seed%16 == 3 {
 		p.widen()
 	}
-	if seed%4 == 1 && p.latency <= nearLatency { // odd seeds have no hostile batches, which need more room
+	// Odd seeds have no hostile batches, which need more room. On a slow network, more batches would delay the counts.
+	if seed%4 == 1 && p.latency < 50*time.Millisecond {
 		p.batchBytes = smallBatch
 	}
 	p.trimSoon(w.rand("retention", 0))

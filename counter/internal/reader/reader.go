@@ -72,7 +72,9 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // the range may end with a transaction marker, which the reader must see
-		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes),
+		// The partition's limit is enough. If a response reached a limit of its own, the kfake of tests would leave out
+		// the list of aborted transactions, and their records would pass for committed.
+		kgo.FetchMaxPartitionBytes(fetchBytes),
 		kgo.FetchMaxWait(500 * time.Millisecond),
 		kgo.MaxDecompressBatchBytes(batchBytes),
 	}
