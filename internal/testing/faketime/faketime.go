@@ -43,6 +43,13 @@ func Main(m *testing.M) {
 	os.Exit(code)
 }
 
+// MainOnOneThread is [Main] for a package whose tests hardly wait in real time. Under fake time, a second thread mostly
+// wakes up and finds nothing to do, which takes a third of the CPU time.
+func MainOnOneThread(m *testing.M) {
+	runtime.GOMAXPROCS(1)
+	Main(m)
+}
+
 // runTagged builds and runs the tests in the working directory, and returns their exit status.
 func runTagged(ctx context.Context) (code int, err error) {
 	dir, err := os.MkdirTemp("", "faketime")

@@ -32,7 +32,7 @@ func TestFakeTimeHasItsBuildTag(t *testing.T) {
 		text, err := os.ReadFile(name)
 		dir := filepath.Dir(name)
 		needs[dir] = needs[dir] || inMemory.Match(text)
-		has[dir] = has[dir] || bytes.Contains(text, []byte("faketime.Main("))
+		has[dir] = has[dir] || bytes.Contains(text, []byte("faketime.Main"))
 		return err
 	})
 	if err != nil {

@@ -6,4 +6,4 @@ import (
 	"distributed-counter/internal/testing/faketime"
 )
 
-func TestMain(m *testing.M) { faketime.Main(m) }
+func TestMain(m *testing.M) { faketime.MainOnOneThread(m) }
