@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/race"
 )
 
 // totalsAre checks all totals, which are given as the rows of an export.
@@ -37,6 +38,17 @@ func (s *site) deleteGroup(group string) {
 	s.Must(err)
 }
 
+// dropPairs restarts the processor without any pair or intent.
+func (s pairSite) dropPairs() {
+	s.stop()
+	s.deleteTopic(pairs.DefaultPairs)
+	s.expire(pairs.DefaultIntents)
+	v, _, err := settings.Load(s.environ)
+	s.Must(err)
+	s.deleteGroup(v.Pairs().Group)
+	s.launchWithViewers(time.Second)
+}
+
 // losePairs leaves cat with 27 anonymous likes and 12 of viewers, dog with 3 of viewers, and no pair anywhere. It
 // returns a backup from when cat had 7 anonymous likes and 8 pairs, and dog its 3.
 func (s pairSite) losePairs() (backup string) {
@@ -46,18 +58,13 @@ func (s pairSite) losePairs() (backup string) {
 	s.works("backup " + backup)
 	s.like(20)
 	s.likedBy("cat", 12)
-	s.stop()
-	s.deleteTopic(pairs.DefaultPairs)
-	s.expire(pairs.DefaultIntents)
-	v, _, err := settings.Load(s.environ)
-	s.Must(err)
-	s.deleteGroup(v.Pairs().Group)
-	s.launchWithViewers(time.Second)
+	s.dropPairs()
 	s.prints("audit --viewers", "NOT EXACT")
 	return backup
 }
 
 func TestRemedyForLostPairs(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		backup := s.losePairs()
 		for _, command := range []string{"status", "audit --viewers", "repair --yes", "repair --only-viewers --yes"} {
@@ -80,6 +87,7 @@ func TestRemedyForLostPairs(t *testing.T) {
 
 // This is a known exception, which docs/internals/exactly-once.md#viewers-likes describes.
 func TestRepeatedLikeOfALostPairCountsTwice(t *testing.T) {
+	race.SkipSlow(t)
 	inPairSite(t, func(s pairSite) {
 		backup := filepath.Join(s.TempDir(), "likes.backup")
 		s.likedBy("dog", 1)
@@ -145,6 +153,7 @@ func (s pairSite) forgetShares() {
 }
 
 func TestReplayHidesNoLostPairs(t *testing.T) {
+	race.SkipSlow(t)
 	for _, tc := range []struct {
 		name, remedy, totals string
 		byRelease            bool
@@ -241,6 +250,7 @@ func TestUnlikesAreNoLostPairs(t *testing.T) {
 
 // No processor has a store of the pairs, their intents have expired, and a click waits.
 func TestRemedyForPairsWithoutAStore(t *testing.T) {
+	race.SkipSlow(t)
 	for _, loss := range []string{"the topic", "its end"} {
 		t.Run(loss, func(t *testing.T) {
 			inPairSite(t, func(s pairSite) {
