@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -43,6 +45,38 @@ func TestBackupBehindAStuckTransaction(t *testing.T) {
 						s.Errorf("%s lacks likes from before the transaction: %s", path, text)
 					}
 				}
+			})
+		})
+	}
+}
+
+// rottingConn changes the word "rotten" in what it reads, as a bad disk of the broker would.
+type rottingConn struct{ net.Conn }
+
+func (c rottingConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	copy(b, bytes.ReplaceAll(b[:n], []byte("rotten"), []byte("rottEn")))
+	return n, err
+}
+
+func TestBooksWithADamagedBatch(t *testing.T) {
+	for name, table := range map[string]string{"import": "video,total\nrotten,5\n", "import --pairs": "viewer,video\nrotten,dog\n"} {
+		t.Run(name, func(t *testing.T) {
+			inEmptySite(t, func(plain *site) {
+				s, file := pairSite{plain}, filepath.Join(t.TempDir(), "likes.backup")
+				s.works(name + " --yes " + writeTable(t, table))
+				s.like(3)
+				time.Sleep(10 * time.Second)
+				s.rots = true
+				s.doubts(exitUnknown, "backup "+file, "damaged_batch")
+				saved, err := os.ReadFile(file + ".incomplete")
+				s.Must(err)
+				if text := string(saved); !strings.Contains(text, "other\tcat\t3\n") || strings.Contains(text, "rotten") {
+					s.Errorf("want only the likes of the intact batches: %s", text)
+				}
+				s.says(exitUnknown, "repair --yes", "let another replica lead the partition")
+				s.rots = false
+				s.works("backup " + file)
 			})
 		})
 	}

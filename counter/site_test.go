@@ -52,6 +52,7 @@ type site struct {
 	hooks   []kgo.Hook           // hooks for the Kafka clients of the next command
 	sends   func(request []byte) // sees the requests of the next command
 	input   io.Reader            // the input of the next command; if nil, the command reads "yes"
+	rots    bool                 // commands read through a [rottingConn]
 	sent    int64                // likes of "cat" that must be counted
 	partial bool                 // Kafka lacks likes that were counted, so an audit is expected to fail
 }
@@ -174,6 +175,14 @@ func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error)
 		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 	}
 	return &siteConn{conn, s}, nil
+}
+
+func (s *site) dialAsCommand(ctx context.Context, network, addr string) (net.Conn, error) {
+	conn, err := s.dial(ctx, network, addr)
+	if err == nil && s.rots {
+		conn = rottingConn{conn}
+	}
+	return conn, err
 }
 
 // siteConn is a connection that breaks while [site.away] is true. Each read takes a millisecond.
@@ -303,7 +312,7 @@ func (s *site) execute(command string) (status int, printed string) {
 	var out fleettest.Log
 	sends := s.sends
 	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := s.dial(ctx, network, addr)
+		conn, err := s.dialAsCommand(ctx, network, addr)
 		if err != nil || sends == nil {
 			return conn, err
 		}
@@ -328,7 +337,7 @@ func runOnce(ctx context.Context, args []string, c *console) int {
 // executeApart runs a command without an input, and returns its output and its error output as they were printed.
 func (s *site) executeApart(args ...string) (status int, out, errOut string) {
 	var stdout, stderr fleettest.Log
-	c := &console{in: strings.NewReader(""), out: &stdout, err: &stderr, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dial)}}
+	c := &console{in: strings.NewReader(""), out: &stdout, err: &stderr, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dialAsCommand)}}
 	status = run(s.Context(), args, c)
 	return status, stdout.All(), stderr.All()
 }

@@ -91,7 +91,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	w := bufio.NewWriterSize(io.MultiWriter(to, h), 256<<10)
 	header, _ := json.Marshal(s.Header) // no field can fail
 	fmt.Fprintf(w, "%s\t%d\t%s\n", magic, version, header)
-	var stuck error
+	var unread error // why the books may lack something
 	b, err := c.ReadBooks(ctx, books.Options{
 		Pairs: t.PairsTopic(),
 		OnPair: func(p record.ViewerRow) error {
@@ -99,7 +99,12 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 			c.Progress("wrote", s.Pairs, 0, "pairs")
 			return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
 		},
-		DespiteStuck: func(err error) { stuck = err },
+		DespiteStuck: func(err error) {
+			unread = cmp.Or(unread, doubt.StuckTransaction.Errorf("the newest pairs and likes may be missing: %v", err))
+		},
+		DespiteDamage: func(err error) {
+			unread = doubt.DamagedBatch.Errorf("totals or pairs may be missing, since %v", err)
+		},
 	})
 	if err != nil {
 		return nil, err
@@ -118,7 +123,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 		s.warnf(doubt.RestoredMeanwhile, "a restore or a forced repair has run meanwhile, so pairs may be missing: "+
 			"try again")
 	}
-	if err := s.writeOthers(ctx, c, t, b, stuck, w); err != nil {
+	if err := s.writeOthers(ctx, c, t, b, unread, w); err != nil {
 		return nil, err
 	}
 	s.setDigest(h)
@@ -154,9 +159,9 @@ func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topi
 	return positions, err
 }
 
-// writeOthers writes the other likes, and compares the shares with the pairs, unless a transaction is stuck.
+// writeOthers writes the other likes, and compares the shares with the pairs, unless some were unread.
 func (s *Summary) writeOthers(
-	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, b *books.Books, stuck error, w *bufio.Writer,
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, b *books.Books, unread error, w *bufio.Writer,
 ) error {
 	var differ int64
 	var balance books.Balance
@@ -175,10 +180,10 @@ func (s *Summary) writeOthers(
 		return cmp.Or(err, ctx.Err())
 	})
 	switch {
+	case unread != nil: // it explains any difference, and the remedies below would do harm
+		s.warn(unread)
 	case b.Contradiction() != nil:
 		s.warnf(doubt.ContradictingPairs, "%v", b.Contradiction())
-	case stuck != nil: // it explains any difference, and the remedies below would do harm
-		s.warnf(doubt.StuckTransaction, "the newest pairs and likes may be missing: %v", stuck)
 	case differ == 0:
 	case t == nil:
 		s.warnf(doubt.UnseenPairs, "%s viewers' likes, but no pairs were found, so these are saved as other likes: "+

@@ -49,6 +49,8 @@ type Options struct {
 	// DespiteStuck gets the error for a stuck transaction in the likes or the pairs, and reading goes on without what
 	// that hides. The totals and the pairs then need not agree, so never correct a total from such books.
 	DespiteStuck func(error)
+	// DespiteDamage likewise gets the error for each damaged batch of the changelog or the pairs.
+	DespiteDamage func(error)
 }
 
 // Read reads the totals, with the likes that are summed but not yet final, and the pairs, while counting goes on.
@@ -160,6 +162,9 @@ func (b *Books) ranges(ctx context.Context, topic string) ([]reader.Range, error
 	return ranges, err
 }
 
+// compacted returns the source for the changelog and the pairs.
+func (b *Books) compacted() Log { return unbroken{b.source, b.options.DespiteDamage} }
+
 // readTotals enters the published and the open likes of each video, and notes in b.Cut which likes these are.
 func (b *Books) readTotals(ctx context.Context) error {
 	used, err := b.source.UsedRangesCutShort(ctx, b.source.Topics.Changelog)
@@ -186,7 +191,7 @@ func (b *Books) readTotals(ctx context.Context) error {
 func (b *Books) readPublished(ctx context.Context, partition int32, pos *record.Position) error {
 	topic := b.source.Topics.Changelog
 	err := awaitFirstCommit(ctx, topic, partition, func() (bool, error) {
-		err := CatchUp(ctx, b.source, topic, b.changelog[partition:partition+1], func(rec *kgo.Record) error {
+		err := CatchUp(ctx, b.compacted(), topic, b.changelog[partition:partition+1], func(rec *kgo.Record) error {
 			if !record.IsPosition(rec.Key) {
 				return b.enterTotal(atCut, rec)
 			}
@@ -237,7 +242,7 @@ func (b *Books) enterTotal(when entry, rec *kgo.Record) error {
 
 // readErasures enters the changelog's records since the cut, which show what was erased meanwhile.
 func (b *Books) readErasures(ctx context.Context) error {
-	return CatchUp(ctx, b.source, b.source.Topics.Changelog, b.changelog, func(rec *kgo.Record) error {
+	return CatchUp(ctx, b.compacted(), b.source.Topics.Changelog, b.changelog, func(rec *kgo.Record) error {
 		return b.enterTotal(afterCut, rec)
 	})
 }

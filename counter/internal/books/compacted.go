@@ -2,6 +2,7 @@ package books
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -79,4 +80,36 @@ func readForGaps(ctx context.Context, log Log, r reader.Range, see func(*kgo.Rec
 		return see(rec)
 	})
 	return gap || next < r.To, err
+}
+
+// unbroken is a [Log] that never skips a damaged batch in silence. Such a batch may have the only record of a total or
+// a pair, whereas processors make up for one in the other topics.
+type unbroken struct {
+	Source
+	despite func(error) // gets the error in place of the caller; may be nil
+}
+
+func (u unbroken) Read(ctx context.Context, r reader.Range, see func(*kgo.Record) error) error {
+	u.Intact = true
+	for {
+		err := u.Source.Read(ctx, r, see)
+		bad, damaged := errors.AsType[*reader.UnreadableError](err)
+		if !damaged {
+			return err
+		}
+		if err = WithRemedy(err); u.despite == nil {
+			return err
+		}
+		u.despite(err)
+		r.From = bad.To
+	}
+}
+
+// WithRemedy adds the remedy to an error, if that is about a damaged batch.
+func WithRemedy(err error) error {
+	if _, damaged := errors.AsType[*reader.UnreadableError](err); !damaged {
+		return err
+	}
+	return fmt.Errorf("%w: let another replica lead the partition; "+
+		"if there is none, follow the remedy in the processors' log", err)
 }

@@ -73,7 +73,7 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 	var pos record.ViewerPosition
 	at := []Bookmark{{Partition: r.Partition}}
 	err := awaitFirstCommit(ctx, r.Topic, r.Partition, func() (found bool, err error) {
-		if err := CatchUp(ctx, b.source, r.Topic, at, take); err != nil {
+		if err := CatchUp(ctx, b.compacted(), r.Topic, at, take); err != nil {
 			return false, err
 		}
 		if pos, err = record.ParseViewerPosition(position); errors.Is(err, record.ErrRefill) {

@@ -49,6 +49,7 @@ const (
 	WaitingClicks      Code = "waiting_clicks"
 	WaitingLikes       Code = "waiting_likes"
 	StuckTransaction   Code = "stuck_transaction"
+	DamagedBatch       Code = "damaged_batch"
 	UnfinishedImport   Code = "unfinished_import"
 	UnfinishedMerge    Code = "unfinished_merge"
 	UnfinishedRestore  Code = "unfinished_restore"

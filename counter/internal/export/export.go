@@ -16,7 +16,6 @@ import (
 
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/spool"
 )
 
@@ -118,9 +117,5 @@ func (r *source) readWhole(ctx context.Context, s *snapshot, progress func(done,
 	if changed := r.unchanged(ctx); changed != nil { // it explains a failure, too
 		return changed
 	}
-	if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
-		return fmt.Errorf("%w: let another replica lead the partition; "+
-			"if there is none, follow the remedy in the processors' log", err)
-	}
-	return err
+	return books.WithRemedy(err)
 }

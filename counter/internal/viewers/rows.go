@@ -3,7 +3,6 @@ package viewers
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -81,23 +80,16 @@ func (r *Rows) Live(see func(pairs.Row) error) error {
 
 // Read passes the records of a range to see. It fails at a damaged batch.
 func (t *Topics) Read(ctx context.Context, r reader.Range, m *books.Meter, see func(*kgo.Record) error) error {
-	return withRemedy(t.intact(m).Read(ctx, r, see))
+	return books.WithRemedy(t.intact(m).Read(ctx, r, see))
 }
 
 // ReadWhole is like [Topics.Read] for a whole partition of the pairs, which it reads as [books.CatchUp] does.
 func (t *Topics) ReadWhole(ctx context.Context, partition int32, m *books.Meter, see func(*kgo.Record) error) error {
-	return withRemedy(books.CatchUp(ctx, t.intact(m), t.PairsTopic(), []books.Bookmark{{Partition: partition}}, see))
+	return books.WithRemedy(books.CatchUp(ctx, t.intact(m), t.PairsTopic(), []books.Bookmark{{Partition: partition}}, see))
 }
 
 func (t *Topics) intact(m *books.Meter) books.Source {
 	s := t.Cluster.Books()
 	s.Intact, s.Meter = true, m
 	return s
-}
-
-func withRemedy(err error) error {
-	if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
-		return fmt.Errorf("%w: let another replica lead the partition", err)
-	}
-	return err
 }
