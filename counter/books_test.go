@@ -50,6 +50,17 @@ func TestBackupBehindAStuckTransaction(t *testing.T) {
 	}
 }
 
+// Without pairs, only the wait for the likes meets the transaction. Running processors would not settle that doubt.
+func TestBackupWithoutViewersNamesAStuckTransaction(t *testing.T) {
+	inSite(t, func(s *site) {
+		other := s.client(kgo.TransactionalID("importer"), kgo.TransactionTimeout(14*time.Minute))
+		defer other.Close()
+		s.Must(other.BeginTransaction())
+		s.Must(other.ProduceSync(s.Context(), &kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")}).FirstErr())
+		s.doubts(exitUnknown, "backup "+filepath.Join(t.TempDir(), "backup"), "waiting_likes", "stuck_transaction")
+	})
+}
+
 // rottingConn changes the word "rotten" in what it reads, as a bad disk of the broker would.
 type rottingConn struct{ net.Conn }
 

@@ -30,6 +30,8 @@ func TestDoubtsHaveCodes(t *testing.T) {
 		for _, tc := range []struct{ command, table, codes string }{
 			{"import", "CREATE TABLE likes (video text);\nINSERT INTO likes VALUES ('cat');\n", "no_table"},
 			{"import", "a,b,c\ncat,1,2\n", "unknown_columns"},
+			{"import --total-column none", "clip,time\ncat,1\n", "unknown_columns"},
+			{backfill + " --count-column 2", "video,date,likes\ncat,1999-01-01,2\n", "unknown_columns"},
 			{"import", "id,post_id,likes\n1,cat,5\n", "unlikely_column"},
 			{"import", "video,total\na,1\nb,2\nc,3\nall,6\n", "sum_row"},
 			{"import", "video,total\ncat,1\nTotal,9\n", "sum_label"},

@@ -5,6 +5,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +14,9 @@ import (
 
 	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
 	"distributed-counter/internal/format/pairs"
 )
 
@@ -117,6 +120,21 @@ func TestAuditOfViewersNeedsAllPairs(t *testing.T) {
 		finds("with it", 0)
 		s.Must(parcels.WriteJournal(s.Context(), s.topics().Cluster, parcels.Keeping))
 		finds("during a restore", 1)
+	})
+}
+
+// The code must not be lost_pairs, since --force does not settle this doubt.
+func TestRepairStopsAtAnUnfinishedRestore(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		defer s.start()()
+		s.anonymous("dog", 1)
+		s.check()
+		c := s.topics().Cluster
+		s.Must(parcels.WriteJournal(s.Context(), c, parcels.Keeping))
+		_, err := repair.Run(s.Context(), c, repair.Options{OnlyViewers: true, Force: true}, nil)
+		if codes := doubt.In(err); !slices.Equal(codes, []doubt.Code{"unfinished_restore"}) {
+			s.Errorf("the repair has the doubts %q, want unfinished_restore: %v", codes, err)
+		}
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash"
 	"io"
@@ -67,6 +68,9 @@ func (s *Summary) setDigest(h hash.Hash) { s.Checksum = fmt.Sprintf("sha256:%x",
 func (s *Summary) warn(why error) {
 	s.Warnings = append(s.Warnings, why.Error())
 	s.Doubts = doubt.Add(s.Doubts, doubt.In(why)...)
+	if _, stuck := errors.AsType[*books.StuckError](why); stuck { // it may be why likes or clicks wait
+		s.Doubts = doubt.Add(s.Doubts, doubt.StuckTransaction)
+	}
 }
 
 func (s *Summary) warnf(code doubt.Code, format string, args ...any) {
@@ -100,7 +104,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 			return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
 		},
 		DespiteStuck: func(err error) {
-			unread = cmp.Or(unread, doubt.StuckTransaction.Errorf("the newest pairs and likes may be missing: %v", err))
+			unread = cmp.Or(unread, fmt.Errorf("the newest pairs and likes may be missing: %w", err))
 		},
 		DespiteDamage: func(err error) {
 			unread = doubt.DamagedBatch.Errorf("totals or pairs may be missing, since %v", err)
@@ -146,11 +150,11 @@ func linef(w *bufio.Writer, format string, args ...any) error {
 func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) ([]*window.Position, error) {
 	if t != nil {
 		if err := t.Drain(ctx); err != nil {
-			s.warnf(doubt.WaitingClicks, "viewers' clicks that wait in Kafka are not included: %v", err)
+			s.warnf(doubt.WaitingClicks, "viewers' clicks that wait in Kafka are not included: %w", err)
 		}
 	}
 	if err := c.AwaitSummed(ctx); err != nil {
-		s.warnf(doubt.WaitingLikes, "anonymous likes that wait in Kafka are not included: %v", err)
+		s.warnf(doubt.WaitingLikes, "anonymous likes that wait in Kafka are not included: %w", err)
 	}
 	positions, err := c.Positions(ctx)
 	if len(parcels.Unfinished(positions)) > 0 {

@@ -136,7 +136,8 @@ func checkNoRestore(ctx context.Context, c *cluster.Cluster, p *Plan) error {
 	if err != nil || last.State != parcels.Keeping || p.Removed.Sign() == 0 {
 		return err
 	}
-	return doubt.LostPairs.Errorf("%s, so nothing was changed: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
+	return doubt.UnfinishedRestore.Errorf("%s, so nothing was changed: %s",
+		parcels.RestoreUnfinished, parcels.RestoreRemedy)
 }
 
 // look returns the topics of viewers, and whether the shares are recorded.

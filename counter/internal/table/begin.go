@@ -58,8 +58,9 @@ func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
 	}
 	// Nothing in a single column of text tells an unknown header from a row.
 	if header < 0 && len(w) == 1 {
-		return fmt.Errorf("line %d: a log of likes needs a header that names its column of videos. If this line is the "+
-			"header, pass that column's name to %s. Otherwise add a first line such as video,time", rows[first].line, w[0].Flag)
+		return doubt.UnknownColumns.Errorf("line %d: a log of likes needs a header that names its column of videos. "+
+			"If this line is the header, pass that column's name to %s. Otherwise add a first line such as video,time",
+			rows[first].line, w[0].Flag)
 	}
 	r.doubt = o.Backslashes == "" && !r.dialect.escapes && (header < 0 || r.dialect.separator == '\t')
 	return r.chooseColumns(rows, header, first, all)

@@ -1,8 +1,9 @@
 package table
 
 import (
-	"fmt"
 	"slices"
+
+	"distributed-counter/counter/internal/doubt"
 )
 
 // Extra makes [Reader.Next] return one more cell, if a column is chosen, or has a usual name and is not read yet. It
@@ -22,7 +23,8 @@ func (r *Reader) Extra(c Column) (int, error) {
 	}
 	place := found[0]
 	if !unread(place) {
-		return -1, fmt.Errorf("column %s is wanted twice: choose another with %s", title(header, place), c.Flag)
+		return -1, doubt.UnknownColumns.Errorf("column %s is wanted twice: choose another with %s",
+			title(header, place), c.Flag)
 	}
 	if r.members != nil {
 		r.members = append(r.members, string(header[place].Text))
