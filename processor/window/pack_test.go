@@ -273,3 +273,37 @@ func TestPackedVideosFit(t *testing.T) {
 		})
 	}
 }
+
+// The largest counts survive packing, also with the longest id and in many panes.
+func TestPackingKeepsExtremes(t *testing.T) {
+	ids := []string{
+		"a", strings.Repeat("z", likes.MaxVideoID), strings.Repeat("f", 16), "00000000-0000-0000-0000-000000000000",
+		"FFFFFFFF-ffff-ffff-ffff-ffffffffffff", "ffffffff-ffff-ffff-ffff-ffffffffffff",
+	}
+	counts := []int64{likes.MaxCount, -likes.MaxCount, 65535, 1, -65535}
+	s, plain, packing := newSums(t), newLeader(t, 0), newLeader(t, 1)
+	add := func(p likes.Pane, id string, kind likes.Kind, n int64) {
+		s.add(p, []byte(id), kind, n)
+		batches := s.flush()
+		plain.fold(batches)
+		packing.fold(batches)
+		packing.Pack()
+	}
+	for i := range 44 {
+		for j, id := range ids {
+			add(likes.Pane(i/11), id, likes.Kind((i+j)%4), counts[(i+j)%len(counts)])
+		}
+	}
+	add(20, "closes the windows", likes.Clicked, 1)
+	for _, l := range []*leader{plain, packing} {
+		for l.Due() || l.HasRunning() {
+			l.publish(3, nil)
+			l.takeRunning(1)
+			packing.Pack()
+		}
+	}
+	results := func(l *leader) []any { return []any{l.finals, l.store.videos, l.running, l.Position()} }
+	if got, want := results(packing), results(plain); len(plain.finals) == 0 || !reflect.DeepEqual(got, want) {
+		t.Errorf("with packing:\n%v\nwithout:\n%v", got, want)
+	}
+}
