@@ -24,13 +24,14 @@ const (
 // comparison is a server with TLS. The test's working folder has the clients' files.
 type comparison struct {
 	*server
+	t                   *testing.T
 	root, middle, usual *certificate
 	files               map[string]string
 }
 
 func newComparison(t *testing.T) *comparison {
 	race.SkipShort(t)
-	c := &comparison{server: newServer(t), root: issue(t, nil, "root", asAuthority)}
+	c := &comparison{server: newServer(t), t: t, root: issue(t, nil, "root", asAuthority)}
 	c.middle = issue(t, c.root, "middle", asAuthority)
 	c.usual = issue(t, c.root, "localhost", nil)
 	c.sql(`CREATE ROLE ann SUPERUSER LOGIN PASSWORD 'p@ss/w+rd'; CREATE ROLE holder SUPERUSER LOGIN;
@@ -74,7 +75,7 @@ func (c *comparison) serve(own *certificate, options string) {
 // In the URL, ANN stands for a whole one with a login. The settings are parameters, variables and files in the home
 // folder, as in "sslmode=require PGUSER=ann .pgpass=passwords".
 func (c *comparison) compare(url, settings string) (way string) {
-	c.Run(url+" "+settings, func(t *testing.T) {
+	c.t.Run(url+" "+settings, func(t *testing.T) {
 		home := t.TempDir()
 		t.Setenv("HOME", home)
 		url = strings.Replace(url, "ANN", "postgres://ann:p%40ss%2Fw+rd@localhost:$P/postgres?", 1)

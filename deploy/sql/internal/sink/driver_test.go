@@ -64,7 +64,7 @@ func TestConnectionFollowsItsName(t *testing.T) {
 func TestDriverContinuesPsql(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	s, k := newServer(t), &kafka{T: t, topics: likes.DefaultTopics()}
+	s, k := newServer(t), &kafka{TB: t, topics: likes.DefaultTopics()}
 	for i, tc := range []struct {
 		encoding, kind string
 		videos         []string

@@ -18,7 +18,7 @@ import (
 // These tests check that a site can still do with its database what it did before the counts came.
 
 // section returns a section of the manual.
-func section(t *testing.T, heading string) string {
+func section(t testing.TB, heading string) string {
 	manual, err := os.ReadFile("../../../../docs/reference/sql.md")
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func (h hosted) urlOf(role, database string) string {
 	return h.url() + "&user=" + role + "&dbname=" + database
 }
 
-func (h hosted) as(role string) *database { return mustOpen(h.T, h.urlOf(role, "site")) }
+func (h hosted) as(role string) *database { return mustOpen(h.TB, h.urlOf(role, "site")) }
 
 func (h hosted) client(words ...string) error {
 	if out, err := exec.CommandContext(h.Context(), words[0], words[1:]...).CombinedOutput(); err != nil {
@@ -95,13 +95,13 @@ func (h hosted) dumps(roles ...string) (file string) {
 // restores checks that the owner can restore a dump into a new database, and over the old one.
 func (h hosted) restores(dump string) {
 	h.Helper()
-	mustRun(h.T, h.as("site"), "CREATE DATABASE second;")
+	mustRun(h.TB, h.as("site"), "CREATE DATABASE second;")
 	for _, database := range []string{"second", "site"} {
 		url := h.urlOf("site", database)
 		if err := h.client("pg_restore", "--clean", "--if-exists", "--exit-on-error", "--dbname="+url, dump); err != nil {
 			h.Fatal(err)
 		}
-		got := mustRun(h.T, mustOpen(h.T, url), "SELECT id, viewer FROM posts, viewer_likes;")
+		got := mustRun(h.TB, mustOpen(h.TB, url), "SELECT id, viewer FROM posts, viewer_likes;")
 		if diff := cmp.Diff([][]string{{"7", "ann"}}, got); diff != "" {
 			h.Errorf("%s (-want +got):\n%s", database, diff)
 		}
@@ -110,7 +110,7 @@ func (h hosted) restores(dump string) {
 
 func (h hosted) hidesFromVisitors() {
 	h.Helper()
-	rights := mustRun(h.T, h.as("likes"), `SELECT rolname, relname FROM pg_roles, pg_class WHERE rolname LIKE '%anon'
+	rights := mustRun(h.TB, h.as("likes"), `SELECT rolname, relname FROM pg_roles, pg_class WHERE rolname LIKE '%anon'
 AND relname IN (`+tableNames()+`) AND has_table_privilege(rolname, relname::text, 'SELECT');`)
 	if len(rights) > 0 {
 		h.Errorf("visitors can read %q", rights)
@@ -175,11 +175,11 @@ func TestDumpsWithARoleOfItsOwn(t *testing.T) {
 func (h hosted) handOver() {
 	h.Helper()
 	const warning = "sql.md#a-role-of-its-own"
-	if !mustPrepare(h.T, h.as("counter")).has(warning) {
+	if !mustPrepare(h.TB, h.as("counter")).has(warning) {
 		h.Error("no warning says that the owner cannot restore")
 	}
-	_, steps, _ := strings.Cut(section(h.T, "A role of its own"), "superuser")
-	mustRun(h.T, h.as("likes"), indented(steps))
+	_, steps, _ := strings.Cut(section(h.TB, "A role of its own"), "superuser")
+	mustRun(h.TB, h.as("likes"), indented(steps))
 	h.hidesFromVisitors()
 	h.restores(h.dumps("site", "backup"))
 	h.k.addVideo(2)

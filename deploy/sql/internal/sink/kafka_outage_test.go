@@ -51,7 +51,7 @@ func inFakeTime(t *testing.T, test func(*trial, *kafkatest.Cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		topics := likes.DefaultTopics()
 		cluster := kafkatest.StartInMemory(t, kfake.SeedTopics(1, append(topics.Aggregations[:], topics.Live)...))
-		r := &trial{kafka: &kafka{T: t, opts: cluster.ClientOptions(), topics: topics}}
+		r := &trial{kafka: &kafka{TB: t, opts: cluster.ClientOptions(), topics: topics}}
 		r.sink = r.kafka.sink(mustOpen(t, inFile(t, "sqlite3", "likes.db")))
 		r.sink.beat = time.Second
 		test(r, cluster)

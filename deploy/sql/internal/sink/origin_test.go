@@ -77,8 +77,8 @@ func (s site) likes(viewer, video string) {
 func (s site) copied() [][]string {
 	s.holds(s.db, map[string]int64{"cat": 1})
 	s.holdsPairs(s.db, []pairs.Row{pair("ann", "cat")})
-	s.eventually(func() string { return cmp.Diff(1, len(mustRun(s.T, s.db, allCounts))) })
-	return mustRun(s.T, s.db, allRows)
+	s.eventually(func() string { return cmp.Diff(1, len(mustRun(s.TB, s.db, allCounts))) })
+	return mustRun(s.TB, s.db, allRows)
 }
 
 func (s site) fill() [][]string {
@@ -88,14 +88,14 @@ func (s site) fill() [][]string {
 
 func (s site) keeps(want [][]string) {
 	s.Helper()
-	if diff := cmp.Diff(want, mustRun(s.T, s.db, allRows)); diff != "" {
+	if diff := cmp.Diff(want, mustRun(s.TB, s.db, allRows)); diff != "" {
 		s.Errorf("the rows have changed (-want +got):\n%s", diff)
 	}
 }
 
 // dropOrigins leaves the progress without the topics' ids.
 func (s site) dropOrigins() {
-	mustRun(s.T, s.db, `UPDATE likes_progress SET progress = json_remove(progress, '$.origin');`)
+	mustRun(s.TB, s.db, `UPDATE likes_progress SET progress = json_remove(progress, '$.origin');`)
 }
 
 func TestRowsOutlastTheirTopics(t *testing.T) {
@@ -206,7 +206,7 @@ func startFleet(t *testing.T, bin string) fleet {
 	s.Viewers.Standalone = true
 	place, stop := stacktest.Start(t, s, slog.New(slog.DiscardHandler), stacktest.InMemory())
 	return fleet{
-		kafka: &kafka{T: t, opts: []kgo.Opt{kgo.SeedBrokers(place.Kafka...)}, topics: s.Topics},
+		kafka: &kafka{TB: t, opts: []kgo.Opt{kgo.SeedBrokers(place.Kafka...)}, topics: s.Topics},
 		api:   place.API, stop: stop,
 		environ: stacktest.Environ("COUNTER_VIEWERS=on", "KAFKA_BROKERS="+place.Kafka[0], "PATH="+bin+":"+os.Getenv("PATH")),
 	}

@@ -117,7 +117,7 @@ func TestPairsAreFoundByIndex(t *testing.T) {
 	}
 }
 
-func newViewers(t *testing.T) *kafka {
+func newViewers(t testing.TB) *kafka {
 	k := newKafka(t, kfake.SeedTopics(2, pairs.DefaultPairs))
 	k.opts = slices.Clip(append(k.opts, kgo.RecordPartitioner(kgo.ManualPartitioner())))
 	return k

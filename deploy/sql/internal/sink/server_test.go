@@ -19,15 +19,15 @@ const (
 
 // server is a PostgreSQL with its socket in dir.
 type server struct {
-	*testing.T
+	testing.TB
 	dir, port string
 	env       []string
 }
 
 // startPostgres starts a server, and returns the URL of its database.
-func startPostgres(t *testing.T) string { return newServer(t).url() }
+func startPostgres(t testing.TB) string { return newServer(t).url() }
 
-func newServer(t *testing.T) *server {
+func newServer(t testing.TB) *server {
 	if _, err := exec.LookPath("pg_ctl"); err != nil {
 		tool.Missing(t, "PostgreSQL (package postgresql)")
 	}
@@ -36,7 +36,7 @@ func newServer(t *testing.T) *server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	s := &server{T: t, dir: dir, port: "5432"}
+	s := &server{TB: t, dir: dir, port: "5432"}
 	s.own(dir)
 	s.run("initdb", "-D", "data", "--username=likes", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8")
 	s.restart("")
@@ -82,19 +82,19 @@ func (s *server) own(path string) {
 	}
 }
 
-func (s *server) write(name, text string) { s.own(writeFile(s.T, s.dir, name, text)) }
+func (s *server) write(name, text string) { s.own(writeFile(s.TB, s.dir, name, text)) }
 
 func (s *server) sql(script string) [][]string {
 	s.Helper()
-	return mustRun(s.T, mustOpen(s.T, s.url()), script)
+	return mustRun(s.TB, mustOpen(s.TB, s.url()), script)
 }
 
 // startPooler starts a PgBouncer in transaction mode, which takes turns with two sessions, and returns its address.
 func (s *server) startPooler() string {
 	if _, err := exec.LookPath("pgbouncer"); err != nil {
-		tool.Missing(s.T, "pgbouncer")
+		tool.Missing(s.TB, "pgbouncer")
 	}
-	port := freePort(s.T)
+	port := freePort(s.TB)
 	s.write("users", `"likes" "secret"`+"\n")
 	s.write("pooler.ini", fmt.Sprintf(`[databases]
 postgres = host=%s port=%s
@@ -114,16 +114,16 @@ server_login_retry = 1
 	if os.Getuid() == 0 {
 		pooler.Args = append(pooler.Args, "--user=postgres")
 	}
-	program.Start(s.T, pooler).Line(s.T, "process up")
+	program.Start(s.TB, pooler).Line(s.TB, "process up")
 	return "127.0.0.1:" + port
 }
 
-func freePort(t *testing.T) string {
+func freePort(t testing.TB) string {
 	_, port, _ := net.SplitHostPort(program.FreeAddr(t))
 	return port
 }
 
-func writeFile(t *testing.T, folder, name, text string) string {
+func writeFile(t testing.TB, folder, name, text string) string {
 	file := filepath.Join(folder, name)
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		t.Fatal(err)

@@ -29,11 +29,11 @@ import (
 
 const allCounts = "SELECT video, size, likes, unlikes, total FROM likes ORDER BY window_start, video, size;"
 
-var databases = map[string]func(*testing.T) string{
-	"sqlite":   func(t *testing.T) string { return inFile(t, "sqlite3", "likes.db") },
-	"duckdb":   func(t *testing.T) string { return inFile(t, "duckdb", "likes.duckdb") },
+var databases = map[string]func(testing.TB) string{
+	"sqlite":   func(t testing.TB) string { return inFile(t, "sqlite3", "likes.db") },
+	"duckdb":   func(t testing.TB) string { return inFile(t, "duckdb", "likes.duckdb") },
 	"postgres": startPostgres,
-	"psql":     func(t *testing.T) string { return strings.Replace(startPostgres(t), "?", "?"+onlyPsql+"&", 1) },
+	"psql":     func(t testing.TB) string { return strings.Replace(startPostgres(t), "?", "?"+onlyPsql+"&", 1) },
 }
 
 // TestMain prefers the real psql to Debian's wrapper, which takes longer to start than a transaction takes.
@@ -193,16 +193,16 @@ func TestRemedies(t *testing.T) {
 
 // kafka is a broker with the topics of counts.
 type kafka struct {
-	*testing.T
+	testing.TB
 	broker string
 	opts   []kgo.Opt
 	topics likes.Topics
 }
 
-func newKafka(t *testing.T, opts ...kfake.Opt) *kafka {
+func newKafka(t testing.TB, opts ...kfake.Opt) *kafka {
 	topics := likes.DefaultTopics()
 	cluster := kafkatest.Start(t, append(opts, kfake.SeedTopics(2, append(topics.Aggregations[:], topics.Live)...))...)
-	return &kafka{T: t, broker: cluster.ListenAddrs()[0], opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)},
+	return &kafka{TB: t, broker: cluster.ListenAddrs()[0], opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)},
 		topics: topics}
 }
 
@@ -277,7 +277,7 @@ func (k *kafka) copies(db *database, want [][]string) {
 }
 
 // inFile returns a file name for a new database. It skips the test if the database's client is not installed.
-func inFile(t *testing.T, client, name string) string {
+func inFile(t testing.TB, client, name string) string {
 	if _, err := exec.LookPath(client); err != nil {
 		tool.Missing(t, client)
 	}

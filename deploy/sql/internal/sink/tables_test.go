@@ -77,7 +77,7 @@ func TestWhoseTables(t *testing.T) {
 
 // The records of one transaction take effect in their order.
 func TestOrderWithinTransaction(t *testing.T) {
-	k := &kafka{T: t, topics: likes.DefaultTopics()}
+	k := &kafka{TB: t, topics: likes.DefaultTopics()}
 	changes, err := statements([]*kgo.Record{
 		k.final("cat", 0, 3, 3), k.erased("cat"), k.final("cat", 1, 9, 9), k.final("cat", 1, 1, 1),
 	}, k.topics)
@@ -161,7 +161,7 @@ func TestIndexOfAnotherOwner(t *testing.T) {
 }
 
 // mustPrepare sets a database up as a start does, and returns the log.
-func mustPrepare(t *testing.T, db *database) *logged {
+func mustPrepare(t testing.TB, db *database) *logged {
 	t.Helper()
 	log := new(logged)
 	s := &sink{db: db, finals: &status{log: slog.New(slog.NewTextHandler(log, nil))}}

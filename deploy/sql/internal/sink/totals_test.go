@@ -195,7 +195,7 @@ func openAsAdvised(url string) (*database, error) {
 	return db, err
 }
 
-func mustOpen(t *testing.T, url string) *database {
+func mustOpen(t testing.TB, url string) *database {
 	db, err := openAsAdvised(url)
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func mustOpen(t *testing.T, url string) *database {
 	return db
 }
 
-func mustRun(t *testing.T, db *database, script string) [][]string {
+func mustRun(t testing.TB, db *database, script string) [][]string {
 	t.Helper()
 	rows, err := db.run(t.Context(), script)
 	if err != nil {
@@ -299,7 +299,7 @@ func TestKafkaIsPutBack(t *testing.T) {
 	for name, start := range databases {
 		t.Run(name, func(t *testing.T) {
 			db, dir, older := mustOpen(t, start(t)), t.TempDir(), t.TempDir()
-			k := &kafka{T: t, topics: likes.DefaultTopics()}
+			k := &kafka{TB: t, topics: likes.DefaultTopics()}
 			kafkatest.Start(t, kfake.DataDir(dir), kfake.SeedTopics(1, append(k.topics.Aggregations[:], k.topics.Live)...)).Close()
 			if err := os.CopyFS(older, os.DirFS(dir)); err != nil {
 				t.Fatal(err)

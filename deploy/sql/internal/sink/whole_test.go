@@ -127,7 +127,7 @@ func TestSecondDatabase(t *testing.T) {
 func TestTwoDatabasesAtOnce(t *testing.T) {
 	race.SkipSlow(t)
 	inFakeTime(t, func(r *trial, _ *kafkatest.Cluster) {
-		other := &trial{kafka: r.kafka, sink: r.kafka.sink(mustOpen(r.T, inFile(r.T, "sqlite3", "reports.db")))}
+		other := &trial{kafka: r.kafka, sink: r.kafka.sink(mustOpen(r.TB, inFile(r.TB, "sqlite3", "reports.db")))}
 		other.sink.beat = time.Second
 		r.start(r.sink)
 		r.start(other.sink)
