@@ -22,6 +22,21 @@ const (
 	sweepAfter = 60 // from the start of a pass until it may end, so that a new topic has time to be filled
 )
 
+// These bound a transaction in a backlog.
+const (
+	backlogRecords = 10 * atOnce    // they are all in memory
+	backlogTime    = firstLimit / 5 // the other tables wait meanwhile
+)
+
+// nextBatch returns how many records the next transaction may have, after one that had so many and took so long.
+//
+// A transaction in a file rewrites each page of an index that it touches, and keys come in random order. So ten times
+// the records cost far less than ten times as much, and this estimate is on the safe side.
+func nextBatch(records int, took time.Duration) int {
+	fitting := time.Duration(records) * backlogTime / max(took, time.Millisecond)
+	return int(min(max(fitting, atOnce), backlogRecords))
+}
+
 // errReplaced means that a mirror needs a new pass.
 var errReplaced = errors.New("the topic no longer continues what the table holds")
 
@@ -78,6 +93,7 @@ type copier struct {
 	status   *status
 	client   *kgo.Client
 	progress progress
+	batch    int       // the most records for the next transaction
 	goal     *extent   // what the mirror must hold to be current; nil once it does
 	checked  time.Time // when the topic was last looked at
 	denied   bool      // the user may not read the settings of the topic
@@ -97,7 +113,7 @@ func (s *sink) copyMirror(ctx context.Context, m *mirror, st *status) error {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
 	defer client.Close()
-	c := &copier{sink: s, mirror: m, status: st, client: client}
+	c := &copier{sink: s, mirror: m, status: st, client: client, batch: atOnce}
 	err = c.resume(ctx)
 	for err == nil && s.leads.Load() && s.refused.Load() == nil {
 		if err = c.copyBatch(ctx); err == nil {
@@ -161,8 +177,8 @@ func (c *copier) copyBatch(ctx context.Context) error {
 	defer cancel()
 	// A transaction writes only the last record of each key, so it pays to gather records.
 	var records []*kgo.Record
-	for len(records) < atOnce && polling.Err() == nil {
-		fetches := c.client.PollRecords(polling, atOnce-len(records))
+	for len(records) < c.batch && polling.Err() == nil {
+		fetches := c.client.PollRecords(polling, c.batch-len(records))
 		for _, failed := range fetches.Errors() {
 			if !errors.Is(failed.Err, polling.Err()) {
 				return c.readFailed(ctx, failed.Err)
@@ -186,9 +202,11 @@ func (c *copier) copyBatch(ctx context.Context) error {
 		c.status.log.Warn(refilling)
 	}
 	c.status.waits(records)
+	began := time.Now()
 	if err := c.store(ctx, c.db, c.status, &c.progress, statements); err != nil {
 		return err
 	}
+	c.batch = nextBatch(len(records), time.Since(began))
 	c.status.stored()
 	return nil
 }

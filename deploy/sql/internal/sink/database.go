@@ -31,6 +31,7 @@ type database struct {
 	env     []string                         // is added to the client's environment
 	setup   string                           // precedes each script
 	begin   func(limit time.Duration) string // returns the statements that begin a transaction
+	rows    func(statement) string           // returns the query that yields a statement's rows
 	commit  string                           // ends a transaction, and the script
 	index   string                           // selects a row if the index exists that the literal %s names
 	place   string                           // selects what tells our tables from a copy; empty for a file
@@ -126,7 +127,7 @@ func (db *database) runWithin(ctx context.Context, limit time.Duration, sql stri
 }
 
 func (db *database) transactInClient(ctx context.Context, limit time.Duration, work script) ([]row, error) {
-	return db.runClient(ctx, db.begin(limit)+work.withLiterals()+db.commit)
+	return db.runClient(ctx, db.begin(limit)+work.withLiterals(db.rows)+db.commit)
 }
 
 // hasFile reports whether the database is a file that exists.

@@ -60,6 +60,7 @@ func postgres(c connection) *database {
 		begin: func(limit time.Duration) string { return fmt.Sprintf(postgresBegin, limit.Milliseconds()) + schema },
 		columns: "SELECT %s, attname FROM pg_attribute " +
 			"WHERE attrelid = to_regclass(quote_ident(current_schema()) || '.' || %[1]s);\n",
+		rows:           statement.values,
 		commit:         "COMMIT;\n",
 		index:          "SELECT 1 WHERE to_regclass(quote_ident(current_schema()) || '.' || %s) IS NOT NULL;\n",
 		server:         true,
@@ -75,10 +76,12 @@ func postgres(c connection) *database {
 }
 
 // sqliteSetup keeps a client that ends from locking the file, and from deleting the two files of the write-ahead log.
-// A reader that may not write in the folder cannot create them. It also overwrites what is deleted.
+// A reader that may not write in the folder cannot create them. It also overwrites what is deleted. With the
+// default cache of 2 MB, a long transaction would write a page of an index again for nearly each row.
 const sqliteSetup = ".output " + os.DevNull + `
 .dbconfig no_ckpt_on_close on
 PRAGMA secure_delete = on;
+PRAGMA cache_size = -65536;
 .output
 `
 
@@ -96,6 +99,7 @@ func sqlite(path string) *database {
 		// A transaction that begins as a reader would not wait for another writer.
 		begin:   func(time.Duration) string { return "BEGIN IMMEDIATE;\n" },
 		columns: "SELECT %s, lower(name) FROM pragma_table_info(%[1]s);\n",
+		rows:    statement.values,
 		commit:  sqliteCommit,
 		index:   "SELECT 1 FROM sqlite_master WHERE name = %s;\n",
 		files:   []string{path, path + "-wal", path + "-shm", path + "-journal"},
@@ -108,6 +112,7 @@ func duckDB(path string) *database {
 	return &database{
 		client: []string{"duckdb", "-init", os.DevNull, "-bail", "-list", "-noheader", path},
 		begin:  func(time.Duration) string { return "BEGIN;\n" },
+		rows:   statement.splitColumns,
 		commit: "COMMIT;\n",
 		columns: "SELECT %s, lower(column_name) FROM information_schema.columns WHERE lower(table_name) = %[1]s " +
 			"AND table_schema = current_schema() AND table_catalog = current_database();\n",

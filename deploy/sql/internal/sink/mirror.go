@@ -139,6 +139,9 @@ func (m *mirror) store(ctx context.Context, db *database, st *status, p *progres
 INSERT INTO likes_progress VALUES (%s, %s, %s) ON CONFLICT (name) DO UPDATE SET progress = excluded.progress,
   version = CASE WHEN likes_progress.version = %d THEN excluded.version END;
 `, quote(m.table), version, quote(string(text)), p.version))
+	if !db.columnar { // DuckDB reads the table's keys anew for each statement
+		statements = statements.inParts()
+	}
 	if _, err := db.transact(ctx, st, append(guard, statements...)); err != nil {
 		return fmt.Errorf("store rows: %w", err)
 	}

@@ -110,7 +110,7 @@ func TestPairsAreFoundByIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, statement := range []string{deletion.withLiterals(), "SELECT viewer FROM viewer_likes WHERE video = 'cat';"} {
+	for _, statement := range []string{deletion.withLiterals(db.rows), "SELECT viewer FROM viewer_likes WHERE video = 'cat';"} {
 		if plan := fmt.Sprint(mustRun(t, db, "EXPLAIN QUERY PLAN "+statement)); !strings.Contains(plan, "SEARCH viewer_likes") {
 			t.Errorf("%s has the plan %s", statement, plan)
 		}

@@ -47,7 +47,7 @@ import (
 
 const (
 	groupName = "likes-sql"
-	atOnce    = 5000 // the maximum number of records in one transaction
+	atOnce    = 5000 // the most records in one transaction, except in a backlog of a mirror
 	// leaveTimeout is how long a stopping instance tries to leave its group. Docker kills it after ten seconds.
 	leaveTimeout = 9 * time.Second
 )

@@ -35,14 +35,28 @@ func (l layout) withRows(sql string, columns []column, rows []row) script {
 	return script{{sql, l.name, columns, rows}}
 }
 
+// inParts divides long statements, each of which must treat its rows one by one. A list of VALUES takes far more memory
+// in the database than its text does.
+func (s script) inParts() (parts script) {
+	for _, whole := range s {
+		if len(whole.rows) == 0 {
+			parts = append(parts, whole)
+		}
+		for rows := range slices.Chunk(whole.rows, atOnce) {
+			parts = append(parts, statement{whole.sql, whole.table, whole.columns, rows})
+		}
+	}
+	return parts
+}
+
 // verbatim returns a script that has no users' text.
 func verbatim(sql string) script { return script{{sql: sql}} }
 
-// withLiterals returns the script for a command-line client.
-func (s script) withLiterals() string {
+// withLiterals returns the script for a command-line client. The function 'query' writes the query for [rowsMark].
+func (s script) withLiterals(query func(statement) string) string {
 	var text strings.Builder
 	for _, st := range s {
-		text.WriteString(strings.Replace(st.sql, rowsMark, st.values(), 1))
+		text.WriteString(strings.Replace(st.sql, rowsMark, query(st), 1))
 	}
 	return text.String()
 }
@@ -57,6 +71,24 @@ func (s statement) values() string {
 		rows[i] = strings.Join(literals, ", ")
 	}
 	return "VALUES (" + strings.Join(rows, "),\n(") + ")"
+}
+
+// splitColumns is like values, for DuckDB, which spends far more time on a literal than on storing it. Each column is
+// one literal, with tabs between its values. No value has a control character.
+func (s statement) splitColumns() string {
+	columns := make([]string, len(s.columns))
+	values := make([]string, len(s.rows))
+	for j, c := range s.columns {
+		for i, r := range s.rows {
+			values[i] = r[j]
+		}
+		list := "string_split(" + quote(strings.Join(values, "\t")) + ", chr(9))"
+		if c.isNumber() {
+			list += "::bigint[]"
+		}
+		columns[j] = "unnest(" + list + ") AS " + c.name
+	}
+	return "SELECT " + strings.Join(columns, ", ")
 }
 
 // withParameters returns the statement for PostgreSQL, and an array for each column as its parameters.
@@ -84,8 +116,10 @@ func (s statement) array(column int) []byte {
 	return text
 }
 
+func (c column) isNumber() bool { return c.kind == "int" || c.kind == "bigint" }
+
 func (c column) literal(value string) string {
-	if c.kind == "int" || c.kind == "bigint" {
+	if c.isNumber() {
 		return value
 	}
 	return quote(value)

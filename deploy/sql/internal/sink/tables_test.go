@@ -84,7 +84,7 @@ func TestOrderWithinTransaction(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := mustRun(t, mustOpen(t, databases["sqlite"](t)), tables+changes.withLiterals()+allCounts)
+	got := mustRun(t, mustOpen(t, databases["sqlite"](t)), tables+changes.withLiterals(statement.values)+allCounts)
 	if diff := cmp.Diff([][]string{{"cat", "1min", "1", "0", "1"}}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
