@@ -9,23 +9,32 @@ import (
 )
 
 // tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
-// for the usual case: an id no longer than a UUID, and plain likes in at most two panes. Everything else is in
-// the tally's [details]. A tally takes 64 bytes, which is one cache line.
+// for the usual case: an id no longer than a UUID, and likes or unlikes of one kind in at most two panes. The rest
+// is in the tally's [details]. A tally takes 64 bytes, which is one cache line.
 //
 // A plain list of likes without an index would be smaller, but could give no running counts. An array for each field
 // could not shrink after a burst.
 type tally struct {
 	short  [shortID]byte // the id, if it fits
 	length uint8         // length of the id in the field short; 0 if the id is in the details
-	wide   bool          // the counts are in the details, and the field small is unused
+	kind   likes.Kind    // of all likes in the field small, or wideKind
 	idle   bool          // the tally is in tallies.idle
-	rank   uint8         // highest rank of the runningQueues in which the video waits; 0 if it waits in none
+	rank   uint8         // highest rank of the runningQueues in which the video waits, or 0
 	queued uint16        // bit r is set if the tally is in the queue of rank r
-	unsent uint16        // likes and unlikes that no running count has included yet, up to maxUnsent
+	unsent uint16        // likes and unlikes that no running count has included, up to maxUnsent; 0 unless it waits
 
 	small   smallCounts
 	details *details // nil for most videos
 }
+
+const (
+	// takenBack is added to a tally's kind if its field small has unlikes in place of likes.
+	takenBack likes.Kind = 1 << 7
+	// wideKind says that a tally is wide: its counts are in its details, and its field small is unused.
+	wideKind likes.Kind = math.MaxUint8
+)
+
+func (t *tally) wide() bool { return t.kind == wideKind }
 
 // shortID is the length of the longest id that fits into a tally. It is the length of a UUID.
 const shortID = 36
@@ -57,18 +66,19 @@ func (t *tally) id() string {
 }
 
 // hasCounts reports whether the video has unpublished likes or unlikes.
-func (t *tally) hasCounts() bool { return t.wide || t.small.likes[0] > 0 }
+func (t *tally) hasCounts() bool { return t.wide() || t.small.likes[0] > 0 }
 
 // panes returns the video's unpublished counts. The result may point into the buffer.
 func (t *tally) panes(buffer *[2]paneCount) paneCounts {
-	if t.wide {
+	if t.wide() {
 		return t.details.panes
 	}
 	for i, n := range t.small.likes {
 		if n == 0 {
 			return buffer[:i]
 		}
-		buffer[i] = paneCount{pane: likes.Pane(t.small.panes[i]), Likes: uint64(n)}
+		buffer[i].pane = likes.Pane(t.small.panes[i])
+		buffer[i].Count, buffer[i].shift = countOf(t.kind, uint64(n))
 	}
 	return buffer[:]
 }
@@ -83,10 +93,47 @@ func (t *tally) in(p likes.Pane) Count {
 	return Count{}
 }
 
-// add adds a count to pane p, and reports whether the count fits. If it does not fit, nothing
+// addSmall adds a count to pane p in the field small, and reports whether the count fits. If it does not fit, nothing
 // changes. The result named first is true if pane p had no count before.
-func (s *smallCounts) add(p likes.Pane, c Count) (first, fits bool) {
-	if c.Late|c.Unlikes != 0 || uint64(p) > math.MaxUint32 {
+func (t *tally) addSmall(p likes.Pane, c Count, by shift) (first, fits bool) {
+	kind, n := kindOf(c, by)
+	if n == 0 || kind != t.kind && t.hasCounts() {
+		return false, false
+	}
+	if first, fits = t.small.add(p, n); fits {
+		t.kind = kind
+	}
+	return first, fits
+}
+
+// countOf returns what n likes of a tally's kind add.
+func countOf(kind likes.Kind, n uint64) (Count, shift) {
+	if kind&takenBack != 0 {
+		return Count{Unlikes: n}.split(kind &^ takenBack)
+	}
+	return Count{Likes: n}.split(kind)
+}
+
+// kindOf undoes [countOf]. If that is impossible, as with late likes, n is 0.
+func kindOf(c Count, by shift) (kind likes.Kind, n uint64) {
+	if c.Late|c.Unlikes == 0 && by == (shift{}) {
+		return likes.Other, c.Likes
+	}
+	var sign likes.Kind
+	if n = max(c.Unlikes, uint64(max(by.share, -by.share))); c.Unlikes > 0 || by.share < 0 {
+		sign = takenBack
+	}
+	for kind := range likes.Moved + 1 {
+		if sameCount, sameBy := countOf(kind|sign, n); sameCount == c && sameBy == by {
+			return kind | sign, n
+		}
+	}
+	return 0, 0
+}
+
+// add is like [tally.addSmall], for n likes.
+func (s *smallCounts) add(p likes.Pane, n uint64) (first, fits bool) {
+	if uint64(p) > math.MaxUint32 {
 		return false, false
 	}
 	pane, i := uint32(p), 0
@@ -94,11 +141,11 @@ func (s *smallCounts) add(p likes.Pane, c Count) (first, fits bool) {
 		i = 1
 	}
 	first = s.likes[i] == 0
-	if !first && s.panes[i] != pane || c.Likes > uint64(math.MaxUint16-s.likes[i]) {
+	if !first && s.panes[i] != pane || n > uint64(math.MaxUint16-s.likes[i]) {
 		return false, false
 	}
 	s.panes[i] = pane
-	s.likes[i] += uint16(c.Likes)
+	s.likes[i] += uint16(n)
 	if pane < s.panes[0] {
 		s.panes[0], s.panes[1] = s.panes[1], s.panes[0]
 		s.likes[0], s.likes[1] = s.likes[1], s.likes[0]

@@ -55,10 +55,24 @@ func (f *Feed) upkeep() error {
 			return err
 		}
 	}
-	if err := f.Counts().RefillAllTime(); err != nil || f.saver.blocksHistory() {
+	if err := f.refillAllTime(); err != nil || f.saver.blocksHistory() {
 		return err
 	}
 	return f.History().CloseSeam(f.saver.saveIfDue)
+}
+
+// refillAllTime refills the all-time ranking if need be. That reads all totals while running counts wait, and a command
+// that lowers all totals empties the ranking again and again. So a refill waits for the end of a flood of changes.
+func (f *Feed) refillAllTime() error {
+	const calmFor, longestWait = 2 * time.Second, time.Minute
+	if f.cursor.phase == live && f.Counts().Unsaved() >= manyUnsaved {
+		f.floodAt = time.Now()
+	}
+	if time.Since(f.floodAt) < calmFor && time.Since(f.refilledAt) < longestWait {
+		return nil
+	}
+	f.refilledAt = time.Now()
+	return f.Counts().RefillAllTime()
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final
