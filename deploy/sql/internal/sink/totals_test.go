@@ -135,7 +135,8 @@ func TestCutScript(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cut := &database{client: append([]string{"sh", "-c", `grep -v '^COMMIT' | "$@"`, "sh"}, db.client...), begin: db.begin, limit: db.limit}
+			cut := &database{client: append([]string{"sh", "-c", `grep -v '^COMMIT' | "$@"`, "sh"}, db.client...),
+				begin: db.begin, rows: db.rows, limit: db.limit}
 			if err := m.store(t.Context(), cut, unwatched(), &p, verbatim("INSERT INTO likes_totals VALUES ('cat', 1, 1);\n")); err != nil {
 				t.Fatal(err)
 			}
