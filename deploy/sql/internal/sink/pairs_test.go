@@ -110,14 +110,14 @@ func TestPairsAreFoundByIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, statement := range []string{deletion.withLiterals(), "SELECT viewer FROM viewer_likes WHERE video = 'cat';"} {
+	for _, statement := range []string{deletion.withLiterals(db.rows), "SELECT viewer FROM viewer_likes WHERE video = 'cat';"} {
 		if plan := fmt.Sprint(mustRun(t, db, "EXPLAIN QUERY PLAN "+statement)); !strings.Contains(plan, "SEARCH viewer_likes") {
 			t.Errorf("%s has the plan %s", statement, plan)
 		}
 	}
 }
 
-func newViewers(t *testing.T) *kafka {
+func newViewers(t testing.TB) *kafka {
 	k := newKafka(t, kfake.SeedTopics(2, pairs.DefaultPairs))
 	k.opts = slices.Clip(append(k.opts, kgo.RecordPartitioner(kgo.ManualPartitioner())))
 	return k
