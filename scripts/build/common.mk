@@ -31,9 +31,9 @@ TAGS        := -tags pebblegozstd
 # the tests that list the repository's root.
 VERSION     = $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 COMMIT      = $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
-LDFLAGS     = -ldflags "-X distributed-counter/internal/process.version=$(VERSION) -X distributed-counter/internal/process.commit=$(COMMIT) $(1)"
+LDFLAGS     = -ldflags "-w -X distributed-counter/internal/process.version=$(VERSION) -X distributed-counter/internal/process.commit=$(COMMIT) $(1)"
 BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
-BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false -gcflags=all=-dwarf=false $(TAGS) $(LDFLAGS) -o dist/
 
 # The workspace that deps.sh offers is for plain go commands. It lacks our other modules, and a release needs the binding
 # of go.mod.

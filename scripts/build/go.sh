@@ -10,14 +10,17 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 
 [ -e "$root/dist/.store" ] || "$root/scripts/build/deps.sh"
+# Writing DWARF takes a quarter of the compiler's time. Only debuggers read it, and they compile for themselves.
+GOFLAGS="$(go env GOFLAGS) -gcflags=all=-dwarf=false"
+export GOFLAGS
 while IFS='=' read -r name value; do
   case $name=$value in
     store=memory) export CGO_ENABLED=0 ;;
     store=rocksdb) export CGO_ENABLED=1 ;;
     # go test runs in each package's folder, so the path is absolute. It is quoted because it may have spaces.
     modfile=?*)
-      GOFLAGS="$(go env GOFLAGS) '-modfile=$root/$value'"
-      export GOFLAGS GOWORK=off # go refuses -modfile in a workspace
+      GOFLAGS+=" '-modfile=$root/$value'"
+      export GOWORK=off # go refuses -modfile in a workspace
       ;;
   esac
 done <"$root/dist/.store"

@@ -10,6 +10,6 @@ go_tool() {
   mkdir -p dist/tools
   # Replace GOFLAGS: it may contain -modfile, and "go install PACKAGE@VERSION" refuses that flag.
   GOFLAGS=-buildvcs=false CGO_ENABLED=0 GOBIN=$PWD/dist/tools scripts/build/progress.sh \
-    "building ${1##*/} $2: $3 the first time" go install -v -ldflags -s "$1@$2"
+    "building ${1##*/} $2: $3 the first time" go install -v -gcflags=all=-dwarf=false -ldflags -s "$1@$2"
   mv "dist/tools/${1##*/}" "$tool"
 }

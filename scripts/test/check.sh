@@ -42,7 +42,7 @@ formatted() {
 # in_module FOLDER COMMAND… runs a command with the committed go.mod of a module. It ignores the environment variable
 # GOFLAGS, because scripts/build/go.sh may have set that variable to select the generated file dist/go.mod.
 in_module() {
-  (cd "$1" && GOFLAGS=$(GOFLAGS='' go env GOFLAGS) "${@:2}")
+  (cd "$1" && GOFLAGS="$(GOFLAGS='' go env GOFLAGS) -gcflags=all=-dwarf=false" "${@:2}")
 }
 
 go='[.]go$|go[.](mod|sum)$' scripts='^(scripts|deploy|config|[.]ci|[.]git[a-z]+)[/-]|^Makefile$|[.]yml$'
