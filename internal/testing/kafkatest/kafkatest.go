@@ -59,7 +59,10 @@ func StartOn(t testing.TB, network *kfake.VirtualNetwork, opts ...kfake.Opt) *Cl
 
 // ClientOptions returns the options with which a client reaches the cluster, followed by the given ones.
 func (c *Cluster) ClientOptions(more ...kgo.Opt) []kgo.Opt {
-	opts := []kgo.Opt{kgo.SeedBrokers(c.ListenAddrs()...)}
+	opts := []kgo.Opt{
+		kgo.SeedBrokers(c.ListenAddrs()...),
+		kgo.DisableClientMetrics(), // as in the programs; its requests would come at random among those of a test
+	}
 	if c.Net != nil {
 		opts = append(opts, kgo.Dialer(c.Net.DialContext))
 	}
