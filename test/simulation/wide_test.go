@@ -60,7 +60,7 @@ func TestMutationChainsResumeAtThePosition(t *testing.T) {
 	}.run(t)
 }
 
-// An earlier release sees only a request to resume, and must leave no gap either.
+// A successor that cannot read the lags sees only a request to resume, and must leave no gap either.
 func TestSuccessorThatCannotReadLags(t *testing.T) {
 	t.Parallel()
 	s := killedWhileChainsLag()
@@ -72,8 +72,8 @@ func TestSuccessorThatCannotReadLags(t *testing.T) {
 	s.run(t)
 }
 
-// After SIGTERM and after a rebalance, the successor's barrier follows a position without lags.
-func TestCleanHandOverLeavesNoLags(t *testing.T) {
+// After SIGTERM and after a rebalance, the successor goes on where each chain ends, and so the counts stay exact.
+func TestCleanHandOverWhileChainsLag(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ latency, likeEvery time.Duration }{
 		"quiet":         {0, 0},
@@ -123,16 +123,12 @@ func handOverTwice(w *world, likeEvery time.Duration) {
 
 	handOvers := 0
 	for p := range int32(w.plan.ingestionPartitions) {
-		last, lagged := "", false
+		lagged := false
 		for _, r := range positions.snapshot().read(topicPartition{w.topics.Positions, p}) {
 			key := string(r.Key)
 			if key == window.BarrierKey && lagged {
 				handOvers++
-				if last == window.ResumeKey {
-					w.addViolation("ingestion partition %d is handed over with lags, at offset %d", p, r.Offset)
-				}
 			}
-			last = key
 			lagged = lagged || key == window.ResumeKey
 		}
 	}
