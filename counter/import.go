@@ -110,7 +110,7 @@ docs/reference/import.md has the recipes, and docs/reference/files.md the format
 	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
 	cmd.Flags().BoolVar(&flags.onlyRaise, "only-raise", false, "with --set: keep the totals that are above the file's")
 	cmd.Flags().BoolVar(&flags.add, "add", false, "the file has other likes than the fleet: add them")
-	cmd.Flags().BoolVar(&flags.bringBack, "bring-back", false, "also import likes that were erased or taken back")
+	cmd.Flags().BoolVar(&flags.bringBack, "bring-back", false, "go on although erased likes may return")
 	return cmd
 }
 

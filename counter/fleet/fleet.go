@@ -53,7 +53,8 @@ func Open(cfg Config) (*Fleet, error) {
 }
 
 // Force returns a Fleet whose Backup, Repair and Adopt go on although likes may be lost, and which counts every row of
-// a file in spite of doubts. It shares the connections of f, so close only one of the two.
+// a file in spite of doubts, as the flags --every-row, --add and --bring-back do. It shares the connections of f, so
+// close only one of the two.
 func (f *Fleet) Force() *Fleet { return &Fleet{c: f.c, force: true} }
 
 // Strict undoes [Fleet.Force]. Its result shares the connections of f too.

@@ -1,6 +1,6 @@
 // Package state stores the counts that one COUNT task has published for its partition of the repartition topic. A store
-// is kept in memory, or on disk by package rocks. [OpenDir] opens the stores of a process; a [Disk] is a memory store that
-// outlives a simulated process and fails on demand. All stores take the same write batches, and one
+// is kept in memory, or on disk by package rocks. [OpenDir] opens the stores of a process; a [Disk] is a memory store
+// that outlives a simulated process and fails on demand. All stores take the same write batches, and one
 // test suite (package statetest) checks that they all behave alike.
 //
 // This package lays out the keys and values (see below), and needs no cgo. To write less to RocksDB, a store packs rows

@@ -1,7 +1,6 @@
 package state_test
 
 import (
-	"slices"
 	"testing"
 
 	"distributed-counter/processor/internal/statetest"
@@ -30,10 +29,3 @@ type ofProcess struct {
 
 func (p ofProcess) Open() (state.Store, error) { return p.dir.Open(p.partition) }
 func (p ofProcess) Destroy() error             { return p.dir.Destroy(p.partition) }
-
-func wantPartitions(t *testing.T, of interface{ Partitions() ([]int, error) }, want ...int) {
-	t.Helper()
-	if got, err := of.Partitions(); err != nil || !slices.Equal(got, want) {
-		t.Errorf("partitions: got %v, %v, want %v", got, err, want)
-	}
-}

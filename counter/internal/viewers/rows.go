@@ -85,7 +85,8 @@ func (t *Topics) Read(ctx context.Context, r reader.Range, m *books.Meter, see f
 
 // ReadWhole is like [Topics.Read] for a whole partition of the pairs, which it reads as [books.CatchUp] does.
 func (t *Topics) ReadWhole(ctx context.Context, partition int32, m *books.Meter, see func(*kgo.Record) error) error {
-	return books.WithRemedy(books.CatchUp(ctx, t.intact(m), t.PairsTopic(), []books.Bookmark{{Partition: partition}}, see))
+	from := []books.Bookmark{{Partition: partition}}
+	return books.WithRemedy(books.CatchUp(ctx, t.intact(m), t.PairsTopic(), from, see))
 }
 
 func (t *Topics) intact(m *books.Meter) books.Source {

@@ -1,6 +1,6 @@
 // Package pairstore keeps the rows of one VIEWER task, in memory or, with package pairrocks, in RocksDB. A store is a
-// copy of a partition of the topic of pairs, and the last one if Kafka loses that. It has no log of its own, so a crash takes it
-// back to an earlier Apply.
+// copy of a partition of the topic of pairs, and the last one if Kafka loses that. It has no log of its own, so a
+// crash takes it back to an earlier Apply.
 package pairstore
 
 import "distributed-counter/internal/format/pairs"

@@ -14,9 +14,9 @@ import (
 	"github.com/linxGnu/grocksdb"
 )
 
-// DB is a RocksDB database whose keys and values another package lays out. Like a [state.Store], it is locked while it is
-// open, and guarded against files that would abort the process. Unlike a Store, it may be too large to be read in
-// full after a crash: damage to a block shows when that block is read.
+// DB is a RocksDB database whose keys and values another package lays out. Like a [state.Store], it is locked while
+// it is open, and guarded against files that would abort the process. Unlike a Store, it may be too large to be read
+// in full after a crash: damage to a block shows when that block is read.
 type DB struct {
 	*grocksdb.DB
 	Family *grocksdb.ColumnFamilyHandle // the only column family

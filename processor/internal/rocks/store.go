@@ -95,7 +95,8 @@ func (r *rocksStore) Wipe() error {
 	return nil
 }
 
-// Discard implements [state.Store]. It drops nothing: RocksDB's write buffers are small, so Close has little to write anyway.
+// Discard implements [state.Store]. It drops nothing: RocksDB's write buffers are small, so Close has little to
+// write anyway.
 func (r *rocksStore) Discard() {}
 
 // Close implements [state.Store].

@@ -43,7 +43,7 @@ func parseVideo(id []byte) (int, error) {
 type sender struct {
 	*writer
 	note    func(video int, at time.Time, timed bool) // is called before each like
-	fromDue bool                                      // time a like from when it was due, so that a full queue hides no delay
+	fromDue bool                                      // time a like from when it was due, despite a full queue
 
 	random *rand.Rand
 	drawn  []int32 // the videos of the next parcel
