@@ -65,7 +65,8 @@ func (c *Counter) pack(stays func(*tally) bool) {
 func (c *Counter) tallyOf(hash uint64, id []byte) *tally {
 	t := c.videos.byID.find(hash, id)
 	if t == nil {
-		if t = c.videos.create(hash, id); len(c.videos.packed) > 0 {
+		t = c.videos.create(hash, id)
+		if len(c.videos.packed) > 0 {
 			c.moveCounts(t)
 		}
 	}

@@ -187,7 +187,8 @@ func (p *packedPane) add(videos []*tally) {
 			seal()
 		}
 		open = append(open, e...)
-		if last = open[len(open)-len(e):]; e.waits() {
+		last = open[len(open)-len(e):]
+		if e.waits() {
 			p.waiting++
 		}
 	}

@@ -108,7 +108,8 @@ func (a *runningQueues) passed() int64 { return min(a.queues[1].passed, a.queues
 
 // addLast notes a change of a video that does not raise its rank.
 func (a *runningQueues) addLast(t *tally) {
-	if t.unsent = min(t.unsent, maxUnsent-1) + 1; t.rank == lastRank {
+	t.unsent = min(t.unsent, maxUnsent-1) + 1
+	if t.rank == lastRank {
 		a.queues[lastRank].push(t, lastRank)
 	}
 }

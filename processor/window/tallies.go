@@ -87,7 +87,8 @@ func (s *tallies) widen(t *tally) {
 // dropOldest removes a video's count in its oldest pane, once that count is published. If the video has no
 // other count, it becomes idle. The caller calls [tallies.forget] afterwards.
 func (s *tallies) dropOldest(t *tally) {
-	if s.dropCount(t); t.hasCounts() {
+	s.dropCount(t)
+	if t.hasCounts() {
 		return
 	}
 	t.allSent() // its running counts were sent with the publication
@@ -136,7 +137,8 @@ func (s *tallies) keepOnly(stays func(*tally) bool) {
 		if t == nil {
 			continue
 		}
-		if t.idle = false; stays(t) && t.hasCounts() {
+		t.idle = false
+		if stays(t) && t.hasCounts() {
 			s.byID.insert(slot.hash, t)
 			continue
 		}

@@ -97,7 +97,8 @@ func (u unbroken) Read(ctx context.Context, r reader.Range, see func(*kgo.Record
 		if !damaged {
 			return err
 		}
-		if err = WithRemedy(err); u.despite == nil {
+		err = WithRemedy(err)
+		if u.despite == nil {
 			return err
 		}
 		u.despite(err)

@@ -97,7 +97,8 @@ func (s *rocksStore) fillFilter(from []byte, n int) error {
 		s.change(func(f *filter) {
 			for range step {
 				f.add(it.Key().Data())
-				if it.Next(); !it.Valid() {
+				it.Next()
+				if !it.Valid() {
 					return
 				}
 			}

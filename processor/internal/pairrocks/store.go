@@ -93,7 +93,8 @@ func (s *rocksStore) Lookup(rows []pairs.Row) error {
 		rows[i] = pairs.Row{Viewer: r.Viewer, Video: r.Video}
 	}
 	return s.use("look up pairs", func() error {
-		if s.dropLacking(keys); len(keys.places) == 0 {
+		s.dropLacking(keys)
+		if len(keys.places) == 0 {
 			return nil
 		}
 		keys.sort()
