@@ -35,7 +35,7 @@ type WriteBatch struct {
 	records uint32     // number of records in the body
 	oldest  likes.Pane // oldest pane of the added rows; valid if the field rows is true
 	rows    bool
-	follows bool        // Put or Erase was called
+	follows bool        // Put or erase was called
 	scratch []byte      // a key and its value
 	block   blockWriter // published rows that are not in rep yet
 	// single holds the rows from Put that are not in rep yet, grouped by pane. Since a changelog
@@ -128,13 +128,15 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	}
 }
 
-// Erase deletes a video and those of its rows that Put has stored. The video's newest
-// pane must be earlier than the given pane. The store must have no rows from
-// Publish, because Publish packs the rows of several videos into one block.
-func (b *WriteBatch) Erase(id string, before likes.Pane) {
+// erase deletes a video and its rows. The video's newest pane must be earlier than the given pane. For each block in
+// which it shares rows with other videos, the argument rests has a block with only the others.
+func (b *WriteBatch) erase(id string, before likes.Pane, rests []blockWriter) {
 	b.open()
 	b.endSingles() // the deletions must come after these rows
 	b.follows = true
+	for _, rest := range rests {
+		b.put(rest.key, rest.value)
+	}
 	b.scratch = AppendVideoKey(b.scratch[:0], id)
 	b.delete(b.scratch)
 	for i := range likes.Pane(likes.LongestWindow) { // older rows are deleted with their panes

@@ -116,3 +116,28 @@ func (r *BlockReader) parse(id, b []byte) error {
 	r.row.Count, r.row.Total, r.rest = count, total, b[n:]
 	return nil
 }
+
+// without returns a block of a pane without a video's row. The result has no key if the block needs no change: either
+// it lacks the row, or it has no other, so that deleting the row's key is enough.
+func without(p likes.Pane, key, value []byte, id string) (blockWriter, error) {
+	var rest blockWriter
+	var r BlockReader
+	found := false
+	for err := r.Begin(key, value); ; err = r.Next() {
+		switch {
+		case err != nil:
+			return blockWriter{}, err
+		case string(r.row.ID) == id:
+			found = true
+		default:
+			rest.add(p, string(r.row.ID), r.row.Count, r.row.Total)
+		}
+		if !r.More() {
+			break
+		}
+	}
+	if !found {
+		return blockWriter{}, nil
+	}
+	return rest, nil
+}

@@ -28,6 +28,7 @@ type Follower struct {
 	batch   WriteBatch
 	pending int  // records in the batch
 	whole   bool // the last record in the batch is a position
+	rewrote bool // the batch changes a block of the store
 	applied int
 
 	// rows is the offset after the last record that is not a position; rowsEpoch is that record's leader epoch. A batch
@@ -37,9 +38,10 @@ type Follower struct {
 	rows      int64
 	rowsEpoch int32
 
-	next    int64     // the offset after the last record that was read
-	missing time.Time // when Read last found a gap in the offsets
-	end     int64     // the changelog's end offset, requested after the last gap was found; -1 if unknown
+	next     int64     // the offset after the last record that was read
+	missing  time.Time // when Read last found a gap in the offsets
+	end      int64     // the changelog's end offset, requested after the last gap was found; -1 if unknown
+	unbroken bool      // Read has found no gap since the store last had all of the changelog
 }
 
 // BatchSize is the size of a Follower's write batches. A batch is full once it has reached both bounds.
@@ -72,17 +74,59 @@ func (f *Follower) Video(id []byte, v *window.Video, next int64, epoch int32) er
 	return nil
 }
 
-// Erase adds a tombstone, which erases the video's likes before the given pane. The store must
-// have been empty, or filled by a Follower only.
+// Erase adds a tombstone, which erases the video's likes before the given pane.
 func (f *Follower) Erase(id []byte, before likes.Pane, next int64, epoch int32) error {
+	if f.rewrote { // the next block may be the same, and is read from the store
+		if err := f.flush(); err != nil {
+			return err
+		}
+	}
 	if err := f.room(); err != nil {
 		return err
 	}
-	f.batch.Erase(string(id), before)
+	rests, err := f.blocksWithout(string(id), before)
+	if err != nil {
+		return fmt.Errorf("erase a video: %w", err)
+	}
+	f.batch.erase(string(id), before, rests)
+	f.rewrote = len(rests) > 0
 	f.head.Changelog, f.head.Epoch, f.whole = next, epoch, false
 	f.rows, f.rowsEpoch = next, epoch
 	return nil
 }
+
+// blocksWithout returns what is left of the stored blocks that a video shares with others.
+func (f *Follower) blocksWithout(id string, before likes.Pane) (rests []blockWriter, err error) {
+	var stored [1]window.Video
+	if err := f.store.Videos([]string{id}, stored[:]); err != nil || !stored[0].Liked() {
+		return nil, err
+	}
+	for p := before - likes.LongestWindow; p < before; p++ {
+		if stored[0].At(p) == (window.Count{}) {
+			continue
+		}
+		var rest blockWriter
+		key, value, err := f.store.Block(p, id)
+		if err == nil && key != nil {
+			rest, err = without(p, key, value, id)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(rest.key) > 0 {
+			rests = append(rests, rest)
+		}
+	}
+	return rests, nil
+}
+
+// MayLackTombstones reports whether compaction may have removed tombstones that the store needs. That is ruled out for
+// a store that began empty, and for one that has read every offset since it last had all of the changelog.
+func (f *Follower) MayLackTombstones() bool { return f.had.Changelog > 0 && !f.unbroken }
+
+// Resumes notes that the store's last record was read again, and is a position. A store ends with one only if it had
+// all of the changelog up to there.
+func (f *Follower) Resumes() { f.unbroken = true }
 
 // Position adds a changelog record that holds a position.
 func (f *Follower) Position(pos window.Position, next int64, epoch int32) error {
@@ -93,15 +137,15 @@ func (f *Follower) Position(pos window.Position, next int64, epoch int32) error 
 	return nil
 }
 
-// Read notes that the changelog was read up to and including an offset. Settle needs to
-// know of every gap in these offsets. So a standby task must call Read for every record,
+// Read notes that the changelog was read up to and including an offset. The Follower needs to
+// know of every gap in these offsets. So a task must call Read for every record,
 // including control records, and must do so before it adds the record.
 func (f *Follower) Read(offset int64, now time.Time) {
 	if offset != f.next {
 		// A gap means that compaction has removed records, because newer records have the same keys. The store is
 		// incomplete until these newer records are read. They may be far ahead, but they exist already, so any end
 		// offset that is requested from now on lies after them.
-		f.missing, f.end = now, -1
+		f.missing, f.end, f.unbroken = now, -1, false
 	}
 	f.next = offset + 1
 }
@@ -123,6 +167,7 @@ func (f *Follower) Settle() (head Head, current bool, err error) {
 	if f.end < 0 || f.next < f.end {
 		return f.had, false, nil
 	}
+	f.unbroken = true
 	if f.whole && f.pending > 0 && !f.head.Position.Incomplete() {
 		if f.had, _, err = f.End(); err != nil {
 			return Head{}, false, err
@@ -151,13 +196,18 @@ func (f *Follower) End() (Head, int, error) {
 func (f *Follower) room() error {
 	first := f.had.Changelog == 0 && f.applied == 0
 	if f.pending >= f.size.Records && (first || f.batch.Size() >= f.size.Bytes) {
-		f.batch.SetChangelog(f.rows, f.rowsEpoch)
-		if err := f.apply(); err != nil {
+		if err := f.flush(); err != nil {
 			return err
 		}
 	}
 	f.pending++
 	return nil
+}
+
+// flush applies the batch, and leaves the store its position.
+func (f *Follower) flush() error {
+	f.batch.SetChangelog(f.rows, f.rowsEpoch)
+	return f.apply()
 }
 
 func (f *Follower) apply() error {
@@ -166,6 +216,6 @@ func (f *Follower) apply() error {
 	}
 	f.batch.Reset()
 	f.applied += f.pending
-	f.pending = 0
+	f.pending, f.rewrote = 0, false
 	return nil
 }

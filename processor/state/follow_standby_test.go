@@ -19,6 +19,7 @@ type standby struct {
 	clock int64
 	asked time.Time // when the standby last asked for the changelog's end offset; zero if it has not asked
 	end   int
+	fresh bool // the store was empty, and has not been current since
 }
 
 func (s *standby) now() time.Time {
@@ -27,13 +28,16 @@ func (s *standby) now() time.Time {
 }
 
 // begin continues from the store's head, as after a restart.
-func (s *standby) begin(t *rapid.T) {
+func (s *standby) begin(t *rapid.T, c *changelog) {
 	head, _, err := s.store.Head()
 	if err != nil {
 		t.Fatalf("head: %v", err)
 	}
 	s.f = state.Follow(s.store, head, likes.Never, drawBatchSize(t))
-	s.next, s.asked = int(head.Changelog), time.Time{}
+	s.next, s.asked, s.fresh = int(head.Changelog), time.Time{}, head.Changelog == 0
+	if last := s.next - 1; last >= 0 && !c.records[last].gone && c.records[last].id == "" {
+		s.f.Resumes()
+	}
 }
 
 // read reads up to n records.
@@ -46,9 +50,17 @@ func (s *standby) read(t *rapid.T, c *changelog, n int) {
 		n--
 		s.f.Read(int64(s.next), s.now())
 		var err error
-		if r.id == "" {
+		switch {
+		case r.id == "":
 			err = s.f.Position(r.position, int64(s.next+1), 0)
-		} else {
+		case r.erases && s.f.MayLackTombstones():
+			err = s.store.Wipe()
+			s.begin(t, c)
+			s.next, n = -1, n+len(c.records)
+		case r.id == marker:
+		case r.erases:
+			err = s.f.Erase([]byte(r.id), r.position.Unpublished([]byte(r.id)), int64(s.next+1), 0)
+		default:
 			err = s.f.Video([]byte(r.id), &r.video, int64(s.next+1), 0)
 		}
 		if err != nil {
@@ -57,17 +69,22 @@ func (s *standby) read(t *rapid.T, c *changelog, n int) {
 	}
 }
 
-// A standby reads while its leader publishes and the changelog is compacted, and
-// the standby may be restarted at any time. Whenever it takes over, its store equals the
-// leader's store.
+// A standby reads while its leader publishes, videos are erased and the changelog is compacted. It may be
+// restarted at any time. Whenever it takes over, its store equals the leader's store.
 func TestStandbyEqualsLeader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := &leader{store: state.NewMemory(), videos: map[string]window.Video{}, pane: likes.Pane(rapid.IntRange(-15, 5).Draw(t, "first pane"))}
 		s := &standby{store: state.NewMemory()}
-		s.begin(t)
+		s.begin(t, &l.log)
 		t.Repeat(map[string]func(*rapid.T){
 			"publish": l.publish,
 			"compact": l.log.compact,
+			"erase":   l.erase,
+			"expire": func(*rapid.T) {
+				if !s.fresh || s.next == 0 { // a restore from nothing takes less time than a tombstone stays
+					l.log.expire()
+				}
+			},
 			"read": func(t *rapid.T) {
 				s.read(t, &l.log, rapid.IntRange(1, 20).Draw(t, "records"))
 				if _, _, err := s.f.Settle(); err != nil {
@@ -77,9 +94,11 @@ func TestStandbyEqualsLeader(t *testing.T) {
 			"catch up": func(t *rapid.T) {
 				s.read(t, &l.log, len(l.log.records))
 				s.f.Ends(int64(len(l.log.records)), s.now())
-				if _, current, err := s.f.Settle(); err != nil || !current {
+				head, current, err := s.f.Settle()
+				if err != nil || !current {
 					t.Fatalf("a standby that has read everything: current %v, error %v", current, err)
 				}
+				s.fresh = head.Changelog == 0
 			},
 			"ask for the end": func(*rapid.T) { s.asked, s.end = s.now(), len(l.log.records) },
 			"learn the end": func(*rapid.T) {
@@ -87,7 +106,7 @@ func TestStandbyEqualsLeader(t *testing.T) {
 					s.f.Ends(int64(s.end), s.asked)
 				}
 			},
-			"restart": s.begin,
+			"restart": func(t *rapid.T) { s.begin(t, &l.log) },
 			"take over": func(t *rapid.T) {
 				s.read(t, &l.log, len(l.log.records))
 				if _, _, err := s.f.End(); err != nil {
@@ -97,7 +116,7 @@ func TestStandbyEqualsLeader(t *testing.T) {
 					t.Fatalf("standby's store:\n%s\nleader's store:\n%s", got, want)
 				}
 				l.store, s.store = s.store, l.store
-				s.begin(t)
+				s.begin(t, &l.log)
 			},
 		})
 	})

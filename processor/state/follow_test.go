@@ -26,7 +26,11 @@ type logged struct {
 	video    window.Video
 	position window.Position
 	gone     bool
+	erases   bool // it is a tombstone, or the marker after some; position is that of the erasure
 }
+
+// marker is the key of the record that follows tombstones.
+const marker = "marker"
 
 // leader publishes panes in chunks, as a counter does.
 type leader struct {
@@ -70,6 +74,40 @@ func (l *leader) publish(t *rapid.T) {
 	b.SetHead(state.Head{Position: pos, HasPosition: true, Changelog: int64(len(l.log.records))})
 	if err := l.store.Apply(&b); err != nil {
 		t.Fatalf("apply: %v", err)
+	}
+}
+
+// erase erases some videos, as an operator does. The leader's store is built anew from the other videos.
+func (l *leader) erase(t *rapid.T) {
+	head, _, err := l.store.Head()
+	if err != nil || !head.HasPosition {
+		t.Skip("nothing is published")
+	}
+	for _, id := range followIDs {
+		if rapid.IntRange(0, 2).Draw(t, "erased if 0") == 0 {
+			delete(l.videos, id)
+			l.log.records = append(l.log.records, logged{id: id, erases: true, position: head.Position})
+		}
+	}
+	l.log.records = append(l.log.records, logged{id: marker, erases: true}, logged{position: head.Position})
+	var b state.WriteBatch
+	for id, v := range l.videos {
+		b.Put(id, &v, likes.Never)
+	}
+	head.Changelog, l.store = int64(len(l.log.records)), state.NewMemory()
+	b.SetHead(head)
+	if err := l.store.Apply(&b); err != nil {
+		t.Fatalf("apply: %v", err)
+	}
+}
+
+// expire removes all tombstones, and what they have erased.
+func (c *changelog) expire() {
+	erased := map[string]bool{}
+	for i := len(c.records) - 1; i >= 0; i-- {
+		r := &c.records[i]
+		erased[r.id] = erased[r.id] || r.erases && r.id != marker
+		r.gone = r.gone || erased[r.id]
 	}
 }
 

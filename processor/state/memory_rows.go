@@ -39,11 +39,30 @@ func (m *memoryStore) Pane(p likes.Pane, after string) window.Rows {
 	return r
 }
 
+// Block implements [Store].
+func (m *memoryStore) Block(p likes.Pane, id string) (key, value []byte, err error) {
+	err = m.use(func(d *Disk) error {
+		if e, ok := d.content.block(p, id); ok {
+			key, value = e.key(), e.value()
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("read pane %d: %w", p, err)
+	}
+	return key, value, nil
+}
+
+// block returns the last block of a pane that begins at or before an id.
+func (c content) block(p likes.Pane, id string) (entry, bool) {
+	e, ok := c.lastUpTo(AppendRowKey(nil, p, id))
+	return e, ok && bytes.HasPrefix(e.key(), AppendRowKey(nil, p, ""))
+}
+
 // skipTo skips the rows up to and including the given id. The first row to
 // return may be in the middle of a block that begins at or before that id.
 func (r *memoryRows) skipTo(c content, p likes.Pane, after string) {
-	e, ok := c.lastUpTo(AppendRowKey(nil, p, after))
-	if ok && bytes.HasPrefix(e.key(), AppendRowKey(nil, p, "")) {
+	if e, ok := c.block(p, after); ok {
 		r.err = r.block.Skip(e.key(), e.value(), after)
 	}
 }

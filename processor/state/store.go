@@ -19,6 +19,8 @@ type Store interface {
 	// of the bytes of their ids, beginning after the given id. If List returns fewer
 	// videos than the limit, there are no more.
 	List(after string, limit int) ([]window.Value, error)
+	// Block returns the only block of a pane that may have a video's row. Its key is nil if there is none.
+	Block(p likes.Pane, id string) (key, value []byte, err error)
 	// Head returns the head of the last write batch, and false if nothing was
 	// ever applied or the store was wiped.
 	Head() (Head, bool, error)

@@ -198,6 +198,14 @@ func (w *writeBack) List(after string, limit int) ([]window.Value, error) {
 	return w.disk.List(after, limit)
 }
 
+// Block implements [Store].
+func (w *writeBack) Block(p likes.Pane, id string) (key, value []byte, err error) {
+	if err := w.drain(); err != nil {
+		return nil, nil, err
+	}
+	return w.disk.Block(p, id)
+}
+
 // Wipe implements [Store].
 func (w *writeBack) Wipe() error {
 	w.wait()

@@ -4,7 +4,8 @@
 // of the COUNT task that owns the video. That fences the task, which restarts and reads the tombstones.
 //
 // Compaction removes tombstones after a while, so a store that was offline could miss them. A further record therefore
-// stays in the changelog to say that there was an erasure, and a store that has not seen it is restored from nothing.
+// stays in the changelog to say that there was an erasure, and a store that finds it after a gap in the offsets is
+// restored from nothing.
 package erase
 
 import (

@@ -14,8 +14,8 @@ import (
 // The task then restarts, reads the changelog, and finds the request. The keys begin with a byte that no video id has,
 // and compaction keeps the newest record of each key.
 var (
-	// ErasedKey is the key of a record that is written after the tombstones of erased videos. A store that was filled
-	// before this record was written may still have the erased videos, and must be emptied and restored.
+	// ErasedKey is the key of a record that is written after the tombstones of erased videos. It outlasts them, so
+	// a store that may have missed them knows that it must be emptied and restored.
 	ErasedKey = []byte{0, 'e'}
 	// ResendKey is the key of a request to publish the running counts of all videos.
 	ResendKey = []byte{0, 'a'}

@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -99,9 +100,8 @@ func isEmpty(store state.Store) bool {
 	return err == nil && !head.HasPosition && head.Changelog == 0
 }
 
-// errErased means that an operator erased videos after the store was filled, so the
-// store may still hold them. The store cannot delete just these videos, since their rows
-// share storage blocks with the rows of other videos.
+// errErased means that an operator erased videos after the store was filled, and that compaction may have removed some
+// of their tombstones. Nothing then says which videos the store must delete.
 var errErased = errors.New("videos were erased after the store was filled")
 
 // restoreBatch is the least number of changelog records that a restore applies to the store
@@ -155,8 +155,8 @@ func (t *countTask) follow(
 			return last, nil, err
 		}
 	}
-	apply := func(rec *kgo.Record) error { return t.apply(r, rec, head, f) }
-	if err := t.ReadToBarrier(ctx, r.sub, barrier, apply); err != nil {
+	apply := func(rec *kgo.Record) error { return t.apply(r, rec, head, f, t.Fenced) }
+	if err := t.ReadAllToBarrier(ctx, r.sub, barrier, apply); err != nil {
 		return last, nil, err
 	}
 	last, records, err := f.End()
@@ -198,7 +198,10 @@ func (t *countTask) newFollower(
 
 // apply applies one changelog record to the store. It skips records that other programs wrote,
 // and it skips records that the store already had before the restore.
-func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *state.Follower) error {
+func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *state.Follower, now time.Time) error {
+	if f.Read(rec.Offset, now); !task.HasData(rec) {
+		return nil
+	}
 	next := rec.Offset + 1
 	if string(rec.Key) == string(task.PositionKey) {
 		pos, err := window.ParsePosition(rec.Value)
@@ -206,8 +209,12 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 			return t.PassRecord(rec, err)
 		}
 		r.epoch = rec.LeaderEpoch
-		if err := fits(had, rec.Offset, &pos); err != nil || rec.Offset < had.Changelog {
+		if err := fits(had, rec.Offset, &pos); err != nil {
 			return err
+		}
+		if rec.Offset < had.Changelog {
+			f.Resumes()
+			return nil
 		}
 		// This position supersedes an operator's earlier request for running counts of all videos:
 		// the position itself shows whether these counts are still to be sent.
@@ -226,7 +233,7 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 	case string(rec.Key) == string(schema.ResendKey):
 		r.resend = true
 		return nil
-	case (erased || string(rec.Key) == string(schema.ErasedKey)) && had.Changelog > 0:
+	case (erased || string(rec.Key) == string(schema.ErasedKey)) && f.MayLackTombstones():
 		return errErased
 	case erased:
 		return f.Erase(rec.Key, likes.PaneOf(until.UnixMilli(), t.Pane), next, rec.LeaderEpoch)

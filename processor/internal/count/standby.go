@@ -9,7 +9,6 @@ import (
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
-	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -76,12 +75,8 @@ func (t *countTask) applyChanges(r *restored, sub *fetch.Subscription, head *sta
 	fetch := sub.Take()
 	now := time.Now()
 	for _, rec := range fetch.Records {
-		f.Read(rec.Offset, now)
 		t.Standby.Next.Store(rec.Offset + 1)
-		if rec.Attrs.IsControl() || string(rec.Key) == string(task.BarrierKey) {
-			continue
-		}
-		if err := t.apply(r, rec, head, f); err != nil {
+		if err := t.apply(r, rec, head, f, now); err != nil {
 			return fmt.Errorf("follow %s/%d: %w", rec.Topic, rec.Partition, err)
 		}
 	}

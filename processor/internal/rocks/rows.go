@@ -56,6 +56,19 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	return rows
 }
 
+// Block implements [state.Store].
+func (r *rocksStore) Block(p likes.Pane, id string) (key, value []byte, err error) {
+	rows, ok := r.Pane(p, id).(*rocksRows)
+	if !ok {
+		return nil, nil, fmt.Errorf("read pane %d: %w", p, state.ErrClosed)
+	}
+	if rows.started && rows.err == nil {
+		key, value = bytes.Clone(rows.it.Key().Data()), bytes.Clone(rows.it.Value().Data())
+		rows.err = rows.confirm(key)
+	}
+	return key, value, rows.Close()
+}
+
 // skipTo skips the rows up to and including the given id. The first row to
 // return may be in the middle of a block that begins at or before that id.
 func (r *rocksRows) skipTo(key []byte, after string) {

@@ -183,6 +183,29 @@ func testErase(t *testing.T, d Disk) {
 	wantRows(t, s, 3, "")
 }
 
+func testEraseFromBlock(t *testing.T, d Disk) {
+	s := open(t, d)
+	v := video(count{30, 4})
+	var b state.WriteBatch
+	for _, id := range []string{"a", "b", "c", "d", "e", "f"} {
+		b.Publish(id, v, 30)
+	}
+	head := published(31, 1)
+	b.SetHead(head)
+	apply(t, s, &b)
+	f := state.Follow(s, head, likes.Never, state.BatchSize{Records: 100})
+	for i, id := range []string{"a", "b", "d", "dd", "f"} {
+		if err := f.Erase([]byte(id), 31, int64(2+i), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, _, err := f.End(); err != nil {
+		t.Fatal(err)
+	}
+	wantList(t, s, "c", "e")
+	wantRows(t, s, 30, "", row{"c", window.Count{Likes: 4}, 4}, row{"e", window.Count{Likes: 4}, 4})
+}
+
 func testRowOrder(t *testing.T, d Disk) {
 	s := open(t, d)
 	var b state.WriteBatch

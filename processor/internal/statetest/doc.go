@@ -31,6 +31,7 @@ func Run(t *testing.T, fresh func(t testing.TB) Disk) {
 		{"Publish continues a pane that Put has begun", testPublishAfterPut},
 		{"Put skips the rows before a given pane", testFollowerPut},
 		{"an erased video is gone", testErase},
+		{"erased videos leave the blocks that they share with others", testEraseFromBlock},
 		{"rows are sorted by the bytes of their ids, beginning after a given id", testRowOrder},
 		{"panes before 1970 are ordered", testNegativePanes},
 		{"only the rows of the last ten published panes are kept", testOldPanesGo},

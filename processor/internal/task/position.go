@@ -48,6 +48,21 @@ func (t *Task) Fence(ctx context.Context, topic string) (*commit.Producer, *kgo.
 // function. It skips control records and earlier barriers. It also sets the LeaderEpoch of the barrier.
 func (t *Task) ReadToBarrier(
 	ctx context.Context, sub *fetch.Subscription, barrier *kgo.Record, see func(*kgo.Record) error,
+) error {
+	return t.ReadAllToBarrier(ctx, sub, barrier, func(r *kgo.Record) error {
+		if !HasData(r) {
+			return nil
+		}
+		return see(r)
+	})
+}
+
+// HasData reports whether a record is neither a control record nor a barrier.
+func HasData(r *kgo.Record) bool { return !r.Attrs.IsControl() && string(r.Key) != string(BarrierKey) }
+
+// ReadAllToBarrier is like [Task.ReadToBarrier], but skips nothing.
+func (t *Task) ReadAllToBarrier(
+	ctx context.Context, sub *fetch.Subscription, barrier *kgo.Record, see func(*kgo.Record) error,
 ) (err error) {
 	defer func() {
 		if err != nil {
@@ -73,7 +88,6 @@ func (t *Task) ReadToBarrier(
 			case r.Offset > barrier.Offset:
 				return fmt.Errorf("reached offset %d, but the barrier record that this task wrote at offset %d "+
 					"is missing: %w", r.Offset, barrier.Offset, commit.ErrNotCommitted)
-			case r.Attrs.IsControl(), string(r.Key) == string(BarrierKey):
 			default:
 				if err := see(r); err != nil {
 					return err
