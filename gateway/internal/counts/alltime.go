@@ -119,13 +119,13 @@ func (c *Counts) TotalsVersion() uint64 {
 }
 
 // RefillAllTime reads the totals of all videos if unlikes or erasures have used up the spare videos of the ranking.
-func (c *Counts) RefillAllTime() error {
+func (c *Counts) RefillAllTime() (refilled bool, err error) {
 	if !c.allTime.More || len(c.allTime.Videos) >= MaxTrending { // no lock is needed: only this goroutine writes
-		return nil
+		return false, nil
 	}
 	best, err := c.RankTotals("")
 	if err == nil {
 		c.allTime.set(best)
 	}
-	return err
+	return err == nil, err
 }

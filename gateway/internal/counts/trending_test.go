@@ -119,7 +119,7 @@ func TestAllTimeIsTheSortedList(t *testing.T) {
 			}
 			slices.SortFunc(want, rank)
 			want = want[:min(len(want), MaxTrending)]
-			if err := f.RefillAllTime(); err != nil || !slices.Equal(f.AllTime(), want) {
+			if _, err := f.RefillAllTime(); err != nil || !slices.Equal(f.AllTime(), want) {
 				t.Fatalf("got %v, %v, want %v", f.AllTime(), err, want)
 			}
 		}

@@ -20,8 +20,8 @@ func (s slowScans) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return s.Store.Scan(begin, end, use)
 }
 
-// A repair lowers all totals, the highest first. Running counts wait for no scan meanwhile, and the ranking is whole
-// soon afterwards. A flood that goes on does not leave it empty for good.
+// A repair lowers all totals, the highest first. Running counts wait for only one scan meanwhile, and the ranking is
+// whole soon afterwards.
 func TestFallingTotalsLeaveTimeForCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const videos, step = 6 * manyUnsaved, manyUnsaved
@@ -34,7 +34,6 @@ func TestFallingTotalsLeaveTimeForCounts(t *testing.T) {
 			set(video, int64(videos-video))
 		}
 		r.saver.save()
-		r.must(r.upkeep())
 		lowered := 0
 		lower := func() {
 			for range step {
@@ -49,19 +48,17 @@ func TestFallingTotalsLeaveTimeForCounts(t *testing.T) {
 			}
 		}
 		began := time.Now()
+		lower()
+		wantWhole("after the first loss")
 		for range 4 {
-			lower()
 			r.saver.save()
-			r.must(r.upkeep())
+			lower()
 		}
-		if waited := time.Since(began); waited > 0 {
-			t.Errorf("running counts have waited for %v", waited)
+		if waited := time.Since(began); waited != time.Second {
+			t.Errorf("running counts have waited for %v, want the second of one scan", waited)
 		}
-		time.Sleep(2 * time.Second)
+		time.Sleep(20 * time.Second)
 		r.must(r.upkeep())
 		wantWhole("after the flood")
-		time.Sleep(time.Minute)
-		lower()
-		wantWhole("in a flood, a minute after the last refill")
 	})
 }

@@ -62,17 +62,18 @@ func (f *Feed) upkeep() error {
 }
 
 // refillAllTime refills the all-time ranking if need be. That reads all totals while running counts wait, and a command
-// that lowers all totals empties the ranking again and again. So a refill waits for the end of a flood of changes.
+// that lowers all totals empties the ranking again and again. So refills get only a share of the time.
 func (f *Feed) refillAllTime() error {
-	const calmFor, longestWait = 2 * time.Second, time.Minute
-	if f.cursor.phase == live && f.Counts().Unsaved() >= manyUnsaved {
-		f.floodAt = time.Now()
-	}
-	if time.Since(f.floodAt) < calmFor && time.Since(f.refilledAt) < longestWait {
+	const restFactor = 20
+	began := time.Now()
+	if began.Before(f.nextRefill) {
 		return nil
 	}
-	f.refilledAt = time.Now()
-	return f.Counts().RefillAllTime()
+	refilled, err := f.Counts().RefillAllTime()
+	if refilled {
+		f.nextRefill = time.Now().Add(restFactor * time.Since(began))
+	}
+	return err
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final

@@ -33,8 +33,7 @@ type Feed struct {
 	backfill backfill
 	progress progress
 
-	floodAt    time.Time // when very many videos were last changing
-	refilledAt time.Time // when the all-time ranking was last known to be whole
+	nextRefill time.Time // the all-time ranking is not refilled before then
 }
 
 // New returns a Feed. It holds no counts until Run has read some.
