@@ -40,13 +40,15 @@ func (t *Top) behind(r Ranked) bool {
 // Shown returns up to MaxTrending videos. The caller owns them.
 func (t *Top) Shown() []Ranked { return slices.Clone(t.Videos[:min(len(t.Videos), MaxTrending)]) }
 
-// allTime ranks the videos by the totals in their running counts. Only the writer changes it.
+// allTime ranks the videos by the totals in their running counts.
 type allTime struct {
 	mu sync.Mutex // guards the rest
 	Top
 	// totals has the videos in Top, and some that have dropped out. It spares a change the video's row.
 	totals  map[likes.VideoID]int64
 	version uint64
+	// meanwhile has the totals that were set since a refill began, and is nil unless one is under way.
+	meanwhile map[likes.VideoID]int64
 }
 
 func byTotal(id likes.VideoID, total int64) Ranked {
@@ -57,6 +59,14 @@ func byTotal(id likes.VideoID, total int64) Ranked {
 func (a *allTime) update(id likes.VideoID, total int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.meanwhile != nil {
+		a.meanwhile[id] = total
+	}
+	a.place(id, total)
+}
+
+// place is like update, for a caller that holds the lock.
+func (a *allTime) place(id likes.VideoID, total int64) {
 	a.version++
 	if a.totals == nil || len(a.totals) > 2*maxKept {
 		a.totals = make(map[likes.VideoID]int64)
@@ -80,8 +90,36 @@ func (a *allTime) update(id likes.VideoID, total int64) {
 func (a *allTime) set(t Top) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.Top, a.totals = t, nil
+	a.Top, a.totals, a.meanwhile = t, nil, nil
 	a.version++
+}
+
+func (a *allTime) snapshot() Top {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return Top{slices.Clone(a.Videos), a.More}
+}
+
+// beginRefill begins to note changes.
+func (a *allTime) beginRefill() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.meanwhile = make(map[likes.VideoID]int64)
+}
+
+// endRefill takes the result of a scan, unless that has failed, or all counts were replaced during it. The scan may
+// have seen any total of a video that has changed meanwhile.
+func (a *allTime) endRefill(best Top, failed bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.meanwhile != nil && !failed {
+		a.Top, a.totals = best, nil
+		a.version++
+		for id, total := range a.meanwhile {
+			a.place(id, total)
+		}
+	}
+	a.meanwhile = nil
 }
 
 // AllTime returns up to MaxTrending videos with the highest totals above 0. Each Count equals the Total.
@@ -118,14 +156,18 @@ func (c *Counts) TotalsVersion() uint64 {
 	return c.allTime.version
 }
 
-// RefillAllTime reads the totals of all videos if unlikes or erasures have used up the spare videos of the ranking.
-func (c *Counts) RefillAllTime() (refilled bool, err error) {
-	if !c.allTime.More || len(c.allTime.Videos) >= MaxTrending { // no lock is needed: only this goroutine writes
-		return false, nil
-	}
+// AllTimeIsShort reports whether unlikes or erasures have used up the spare videos of the all-time ranking.
+func (c *Counts) AllTimeIsShort() bool {
+	c.allTime.mu.Lock()
+	defer c.allTime.mu.Unlock()
+	return c.allTime.More && len(c.allTime.Videos) < MaxTrending
+}
+
+// RefillAllTime makes the all-time ranking anew from the totals of all videos. The writer may go on meanwhile, but only
+// one refill may run at a time.
+func (c *Counts) RefillAllTime() error {
+	c.allTime.beginRefill()
 	best, err := c.RankTotals("")
-	if err == nil {
-		c.allTime.set(best)
-	}
-	return err == nil, err
+	c.allTime.endRefill(best, err != nil)
+	return err
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
-// View, Total, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, Erasures, ErasedAfter and
-// WithoutErased.
+// View, Total, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, RefillAllTime, Erasures,
+// ErasedAfter and WithoutErased.
 // All errors are those of the disk.
 type Counts struct {
 	pane     time.Duration
@@ -110,7 +110,7 @@ func (c *Counts) Changed() ([]kv.Row, Summary, error) {
 	if err := c.Complete(); err != nil {
 		return nil, Summary{}, err
 	}
-	s := Summary{Videos: c.values.videos.Load(), AllTime: c.allTime.Top}
+	s := Summary{Videos: c.values.videos.Load(), AllTime: c.allTime.snapshot()}
 	for i := range c.boards {
 		for j, r := range [...]Ranking{c.boards[i].newest, c.boards[i].before} {
 			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}

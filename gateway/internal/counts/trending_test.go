@@ -119,7 +119,11 @@ func TestAllTimeIsTheSortedList(t *testing.T) {
 			}
 			slices.SortFunc(want, rank)
 			want = want[:min(len(want), MaxTrending)]
-			if _, err := f.RefillAllTime(); err != nil || !slices.Equal(f.AllTime(), want) {
+			var err error
+			if f.AllTimeIsShort() {
+				err = f.RefillAllTime()
+			}
+			if err != nil || !slices.Equal(f.AllTime(), want) {
 				t.Fatalf("got %v, %v, want %v", f.AllTime(), err, want)
 			}
 		}

@@ -20,8 +20,8 @@ func (s slowScans) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return s.Store.Scan(begin, end, use)
 }
 
-// A repair lowers all totals, the highest first. Running counts wait for only one scan meanwhile, and the ranking is
-// whole soon afterwards.
+// A repair lowers all totals, the highest first. Running counts wait for no scan, and the ranking is whole soon
+// afterwards, also with what has changed during a scan.
 func TestFallingTotalsLeaveTimeForCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const videos, step = 6 * manyUnsaved, manyUnsaved
@@ -48,17 +48,27 @@ func TestFallingTotalsLeaveTimeForCounts(t *testing.T) {
 			}
 		}
 		began := time.Now()
-		lower()
-		wantWhole("after the first loss")
 		for range 4 {
-			r.saver.save()
 			lower()
+			r.saver.save()
 		}
-		if waited := time.Since(began); waited != time.Second {
-			t.Errorf("running counts have waited for %v, want the second of one scan", waited)
+		if waited := time.Since(began); waited > 0 {
+			t.Errorf("running counts have waited for %v", waited)
 		}
-		time.Sleep(20 * time.Second)
+		r.refill.running.Wait()
+		wantWhole("after the first scan")
+		lower()
+		r.saver.save()
 		r.must(r.upkeep())
-		wantWhole("after the flood")
+		if r.refill.done != nil {
+			t.Error("a second scan has begun without a rest")
+		}
+		time.Sleep(restFactor * time.Second)
+		r.must(r.upkeep())
+		synctest.Wait()
+		set(lowered, 0) // the scan has passed the memory, and finds the old total on the disk
+		lowered++
+		r.refill.running.Wait()
+		wantWhole("after the second scan")
 	})
 }

@@ -61,21 +61,6 @@ func (f *Feed) upkeep() error {
 	return f.History().CloseSeam(f.saver.saveIfDue)
 }
 
-// refillAllTime refills the all-time ranking if need be. That reads all totals while running counts wait, and a command
-// that lowers all totals empties the ranking again and again. So refills get only a share of the time.
-func (f *Feed) refillAllTime() error {
-	const restFactor = 20
-	began := time.Now()
-	if began.Before(f.nextRefill) {
-		return nil
-	}
-	refilled, err := f.Counts().RefillAllTime()
-	if refilled {
-		f.nextRefill = time.Now().Add(restFactor * time.Since(began))
-	}
-	return err
-}
-
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final
 // counts are the same, as after a resize.
 func (f *Feed) begin(ctx context.Context, facts *resume.Facts, compare comparer) error {

@@ -32,8 +32,7 @@ type Feed struct {
 	saver    saver
 	backfill backfill
 	progress progress
-
-	nextRefill time.Time // the all-time ranking is not refilled before then
+	refill   refill
 }
 
 // New returns a Feed. It holds no counts until Run has read some.
@@ -142,6 +141,7 @@ func (f *Feed) Run(ctx context.Context) {
 		f.cfg.Store.BeforeCopy(func() { f.saver.awaitSave(ctx) })
 	}
 	defer f.saver.save()
+	defer f.refill.running.Wait()
 	f.saver.probe()
 	logged := "" // the last failure that was logged; it is not logged again while it persists
 	for ctx.Err() == nil {
