@@ -259,8 +259,10 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 }
 
 func (l *Ledger) unlike(row int32, at int64, kind likes.Kind) error {
-	if err := l.keepTally(l.rows.links[row].tally); err != nil {
-		return err
+	if isRecent(l.rows.rows[row].At, at) { // without a tally, the viewer would get the like back for this hour
+		if err := l.keepTally(l.rows.links[row].tally); err != nil {
+			return err
+		}
 	}
 	l.remove(row)
 	l.sum(l.rows.rows[row].Video, at, -1, kind)

@@ -451,6 +451,23 @@ func TestSparingKeepsTheLimits(t *testing.T) {
 	}
 }
 
+// Taking back a like of this hour does not free it for the limit. An older one needs no tally for that.
+func TestOnlyRecentUnlikesNeedATally(t *testing.T) {
+	const hour = 3_600_000
+	for later, want := range map[int64]bool{hour / 2: true, 3 * hour: false} {
+		k := &kafka{rows: rows{}, sums: map[ledger.Sum]int64{}}
+		cfg := ledger.Config{Pane: time.Minute, MaxPairs: 1000, Few: 100, Draw: func() bool { return false }}
+		l := ledger.New(cfg, pairs.Position{Owners: 1, Shares: pairs.Always}, k.rows)
+		liked, unliked := like("ann", "cat"), like("ann", "cat")
+		liked.At, unliked.At, unliked.Op = hour, hour+later, pairs.Unlike
+		_, err := l.Apply([]ledger.Entry{liked, unliked}, 100)
+		must(t, err)
+		if k.commit(l); k.rows[key{viewer: "ann"}].Exists != want {
+			t.Errorf("after %d ms, the rows are %v; want a tally: %v", later, k.rows, want)
+		}
+	}
+}
+
 // An intent that has taken the offset of a lost one is counted, although an old mark covers that offset.
 func TestReplayLeavesOutLaterIntents(t *testing.T) {
 	l := newLedger(rows{})

@@ -48,7 +48,7 @@ func (l *Ledger) admits(row int32, liked, now int64) (bool, error) {
 		return false, nil
 	}
 	room, err := l.hasRoom(row)
-	if room && err == nil && liked > now-2*hour { // without a tally, it would pass for a click of this hour
+	if room && err == nil && isRecent(liked, now) { // without a tally, it would pass for a click of this hour
 		err = l.keepTally(l.rows.links[row].tally)
 	}
 	return room, err

@@ -10,13 +10,17 @@ import (
 // tally that exists is exact. But writing one with each like doubles the rows, and most viewers need none: they are far
 // from both limits, and their pairs tell the same numbers.
 //
-// So a viewer gets a tally only if the pairs would tell something else, as after an unlike, or if a review finds many
-// pairs. A review reads all of the viewer's pairs, so it is made only at some likes, which are drawn at random.
+// So a viewer gets a tally only if the pairs would tell something else, as after an unlike of a recent like, or if
+// a review finds many pairs. A review reads all of the viewer's pairs, so it is made only at some likes, which are
+// drawn at random.
 //
 // For example, if ann likes three videos and takes one like back, she has two pairs, but has used three likes of that
 // hour, so she gets a tally.
 
 const hour = int64(time.Hour / time.Millisecond)
+
+// isRecent reports whether a like may matter to the limit of the present hour, also if the clock steps back a little.
+func isRecent(liked, now int64) bool { return liked > now-2*hour }
 
 // Sparing returns c with reviews that write no tally for most viewers, unless a limit is too low for that. A viewer
 // could pass a limit only by 900 likes in a row without a review. The chance of that is (31/32)^900, or 4 in 10^13.
