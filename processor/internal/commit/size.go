@@ -15,8 +15,8 @@ type Size struct {
 	// It may be nil.
 	TooMany func() bool
 
-	bytes  int // the limit; 0 until a transaction has ended
-	record int // the average size of a record, in bytes; 0 until enough records were sent
+	bytes  int     // the limit; 0 until a transaction has ended
+	record float64 // the average size of a record, in bytes; 0 until a record was sent
 }
 
 // The first three constants are the initial, lowest and highest limit on the total size of a transaction's keys and
@@ -49,18 +49,23 @@ func Smallest(bytes int) bool { return bytes <= LeastTransaction*9/8 }
 func (s *Size) Bytes() int { return cmp.Or(s.bytes, min(firstTransaction, s.most())) }
 
 // Record returns the average size of recent records, in bytes.
-func (s *Size) Record() int { return cmp.Or(s.record, typicalRecord) }
+func (s *Size) Record() int { return max(int(cmp.Or(s.record, typicalRecord)), 1) }
 
 // Records returns how many average records the next transaction may have.
 func (s *Size) Records() int { return max(s.Bytes()/s.Record(), 1) }
+
+// Plannable is like [Size.Records], for a task that takes as much memory to plan a small record as a typical one.
+func (s *Size) Plannable() int { return min(s.Records(), max(s.most()/typicalRecord, 1)) }
 
 func (s *Size) most() int { return cmp.Or(s.Most, MostTransaction) }
 
 // Adapt changes the limit after a transaction. The overhead is [Overhead.Most], after it has seen the transaction.
 // If a transaction that is larger than LeastTransaction fails for any reason, the limit is lowered.
 func (s *Size) Adapt(t Ended, overhead time.Duration) {
-	if t.Records >= min(100, s.Records()) { // average over at least 100 records, or over a full transaction
-		s.record = max(t.Bytes/t.Records, 1)
+	// The average is over about 100 records, or over a full transaction. Small transactions count too: if it is too
+	// high, it may itself keep them small.
+	if earlier := max(min(100, s.Records())-t.Records, 0); t.Records > 0 {
+		s.record = (float64(earlier)*cmp.Or(s.record, typicalRecord) + float64(t.Bytes)) / float64(earlier+t.Records)
 	}
 	limit := s.Bytes()
 	if !t.Failed {

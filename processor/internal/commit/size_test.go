@@ -125,3 +125,15 @@ func TestACrowdDoesNotShrinkTransactions(t *testing.T) {
 		t.Error("a failed transaction has not lowered the limit")
 	}
 }
+
+// A publication of 20 small records at a time must correct an average that large ones have left, or it stays so slow.
+func TestSmallTransactionsCorrectTheAverage(t *testing.T) {
+	var s Size
+	s.Adapt(Ended{Records: 1000, Bytes: 400_000}, 0)
+	for range 30 {
+		s.Adapt(Ended{Records: 20, Bytes: 1000}, 0)
+	}
+	if got := s.Record(); got != 50 {
+		t.Errorf("a record has %d bytes, want 50", got)
+	}
+}

@@ -132,7 +132,7 @@ func (c *countRun) takeTurn(ctx context.Context) (wait time.Duration, err error)
 }
 
 func (c *countRun) facts() schedule.Facts {
-	most := c.task.Size.Records()
+	most := c.task.Size.Plannable()
 	return schedule.Facts{
 		State: c.state(), Running: c.counter.HasRunning(), Resend: c.resending(), Pane: c.counter.Due(),
 		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.pace().Interval,

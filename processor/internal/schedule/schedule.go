@@ -109,7 +109,7 @@ func (s *Schedule) Next(now time.Time, f Facts) Turn {
 	s.unprobed = f.Behind || f.Crowded || t.Kind == Repair
 	size := s.sizeOf(t.Kind)
 	*size = s.startingSize(t.Kind)
-	size.most = f.Most * f.Record
+	size.most, size.looksUp = f.Most*f.Record, isRunning(t.Kind)
 	s.probing = t.Records == 1 && size.probes.due
 	if t.Kind == Running && !s.probing { // a probe does not use up the interval
 		s.runningAt = now

@@ -16,6 +16,9 @@ type turnSize struct {
 	first  int // replaces firstTurn, unless it is 0
 	most   int // what [Facts.Most] allowed the turn under way, in bytes
 
+	// looksUp is set for running counts, whose own work grows with their number: each may be read from the disk.
+	looksUp bool
+
 	// The last full turn.
 	bytes     int
 	took, own time.Duration
@@ -43,11 +46,17 @@ func (s *turnSize) limit() int {
 	goal := turnTime + fixed
 	// Running counts also wait for the task's own work. But that work may not shrink with the transaction, for example
 	// on a slow disk. So it counts for no more than the sending, and not at all if the transaction is small already.
-	spent := s.took - fixed
-	if s.bytes >= smallTurn {
-		spent += min(s.own, spent)
+	sending := s.took - fixed
+	fitting := func(spent time.Duration) int64 {
+		return int64(s.bytes) * int64(goal) / int64(max(spent, goal/turnGrowth))
 	}
-	next := int64(s.bytes) * int64(goal) / int64(max(spent, goal/turnGrowth))
+	next := fitting(sending)
+	switch {
+	case s.looksUp:
+		next = min(next, max(fitting(sending+s.own), smallTurn))
+	case s.bytes >= smallTurn:
+		next = fitting(sending + min(s.own, sending))
+	}
 	return int(min(max(next, commit.LeastTransaction), commit.MostTransaction))
 }
 

@@ -40,3 +40,17 @@ func TestTurnsDoNotVanish(t *testing.T) {
 		t.Errorf("turns have %d bytes, want at least %d", got, smallTurn/2)
 	}
 }
+
+// Videos that are in no cache take twenty times as long to look up as to send. Folding must not wait for long turns.
+func TestLookUpsShortenTurns(t *testing.T) {
+	for factor, want := range map[int]int{4: 1_000_000, 20: smallTurn} {
+		s := turnSize{looksUp: true}
+		for range 10 {
+			sending := time.Duration(s.limit()) * perByte
+			s.done(s.limit(), sending, time.Duration(factor)*sending)
+		}
+		if got := s.limit(); got != want {
+			t.Errorf("with a factor of %d, turns have %d bytes, want %d", factor, got, want)
+		}
+	}
+}
