@@ -41,6 +41,12 @@ type checker struct {
 
 func (c *checker) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	for read < len(src) {
+		if b := src[read]; b > '\n' && b < utf8.RuneSelf && written < len(dst) { // nearly all text
+			dst[written] = b
+			written++
+			read++
+			continue
+		}
 		char, size := utf8.DecodeRune(src[read:])
 		switch {
 		case len(dst)-written < utf8.UTFMax:

@@ -111,8 +111,7 @@ func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do fun
 	if purgedIn(s, videos) < len(s) {
 		return errors.New("another counter erase has opened a video to likes meanwhile")
 	}
-	_, err = t.Ask(ctx, everywhere(t, pairs.Open, videos))
-	return err
+	return t.Send(ctx, everywhere(t, pairs.Open, videos))
 }
 
 // purge closes videos, waits until their pairs are gone, and returns the videos that had some.

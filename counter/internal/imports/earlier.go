@@ -57,7 +57,7 @@ func (e *Earlier) Finish(ctx context.Context, t *viewers.Topics, file *pairfile.
 	for p := range len(t.Intents.Partitions) {
 		empty = append(empty, t.Record(p, pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: e.id}}))
 	}
-	if _, err := t.Ask(ctx, empty); err != nil {
+	if err := t.Send(ctx, empty); err != nil {
 		return err
 	}
 	sent := make([]int64, len(empty))

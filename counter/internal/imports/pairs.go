@@ -137,6 +137,10 @@ func ship(
 
 // send sends a round, and waits until it is applied.
 func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]load) error) error {
+	post := t.SendRound
+	if round[len(round)-1].last {
+		post = t.Send
+	}
 	if err := complete(round); err != nil {
 		return err
 	}
@@ -144,7 +148,7 @@ func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]
 	for i, l := range round {
 		records[i] = t.Record(l.partition, l.Intent)
 	}
-	if _, err := t.Ask(ctx, records); err != nil {
+	if err := post(ctx, records); err != nil {
 		return err
 	}
 	for i, l := range round {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -17,6 +18,7 @@ import (
 type removals struct {
 	t       *viewers.Topics
 	seen    []int64        // by partition, the first offset that is not read
+	readAt  time.Time      // when seen was listed
 	earlier spool.Sorter   // those from before the import, by the key of their row; the value is the time
 	recent  pairs.Removals // those since
 	undo    bool           // leaves out the removals of counter unlike and counter merge
@@ -31,7 +33,12 @@ func (r *removals) readEarlier(ctx context.Context) error {
 	})
 }
 
+// readRecent reads on, unless it has just done so. That only spares VIEWER some reading.
 func (r *removals) readRecent(ctx context.Context) error {
+	const every = 5 * time.Second
+	if time.Since(r.readAt) < every {
+		return nil
+	}
 	return r.read(ctx, func(in pairs.Intent, _ int64) error {
 		r.recent.Note(in, math.MaxInt64) // it is later than any pair of a file that was read before
 		return nil
@@ -40,6 +47,7 @@ func (r *removals) readRecent(ctx context.Context) error {
 
 // read passes the removals that were not read yet to see, with their times.
 func (r *removals) read(ctx context.Context, see func(pairs.Intent, int64) error) error {
+	r.readAt = time.Now()
 	return r.t.ReadIntents(ctx, r.seen, func(rec *kgo.Record, in pairs.Intent) error {
 		if in.Op == pairs.Like || r.undo && viewers.HasHeader(rec, pairs.OperatorHeader) {
 			return nil

@@ -178,7 +178,7 @@ func recordShares(ctx context.Context, c *cluster.Cluster, despiteLoss bool) err
 	for p := range len(t.Intents.Partitions) {
 		records = append(records, t.Record(p, pairs.Intent{Op: pairs.Share}))
 	}
-	if _, err := t.Ask(ctx, records); err != nil {
+	if err := t.Send(ctx, records); err != nil {
 		return err
 	}
 	sharePairs := each(func(a books.Account) (int64, int64) { return a.Total, a.Pairs })

@@ -48,6 +48,9 @@ func (c Cell) Time(clock Clock) (ms int64, local bool, err error) {
 	if c.Null() || text == "" || missing(id) || strings.HasPrefix(text, "0000-00-00") { // the last is MySQL's
 		return 0, false, nil
 	}
+	if ms, ok := inUTC(text); ok {
+		return ms, false, nil
+	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		ms, err = unix(int64(atoi(m[1])))
 		return ms + int64(millis(m[2])), false, err
@@ -70,6 +73,15 @@ func (c Cell) Time(clock Clock) (ms int64, local bool, err error) {
 	}
 	ms, err = unix(whole)
 	return ms, false, err
+}
+
+// inUTC reads the form in which programs write times, many times as fast as the patterns of [Clock.read].
+func inUTC(text string) (ms int64, ok bool) {
+	if !strings.HasSuffix(text, "Z") || len(text) > len("2024-01-31T23:59:00.123456789Z") {
+		return 0, false
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	return at.UnixMilli(), err == nil && at.Unix() >= 0
 }
 
 // WithDashes rewrites a date such as 20240331 for [Cell.Time], which refuses it, since it may as well be an id.

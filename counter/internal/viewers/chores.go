@@ -37,7 +37,7 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 		if round, done = append(round, rec), done+1; len(round) < roundIntents {
 			return nil
 		}
-		_, err := t.Ask(ctx, round)
+		err := t.SendRound(ctx, round)
 		round = nil
 		t.Cluster.Progress(verb, done, n, "pairs")
 		return err
@@ -45,7 +45,7 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 	if err != nil {
 		return err
 	}
-	if _, err := t.Ask(ctx, round); err != nil {
+	if err := t.Send(ctx, round); err != nil {
 		return err
 	}
 	return t.Cluster.AwaitSummed(ctx)

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/wait"
 )
 
 // ErrStopped is the error if no processor runs VIEWER.
@@ -41,44 +43,65 @@ func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
 	return rec
 }
 
-// Ask writes intents, waits until VIEWER has handled them, and returns the state after that.
+// Ask is like [Topics.Send], and returns the state after that.
 func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) {
-	if err := t.Cluster.Produce(ctx, t.Config.Intents, records); err != nil {
+	if err := t.Send(ctx, records); err != nil {
 		return nil, err
+	}
+	return t.State(ctx)
+}
+
+// Send writes intents, and waits until VIEWER has handled them.
+func (t *Topics) Send(ctx context.Context, records []*kgo.Record) error {
+	if err := t.Cluster.Produce(ctx, t.Config.Intents, records); err != nil {
+		return err
 	}
 	next := make(map[int32]int64)
 	for _, rec := range records {
 		next[rec.Partition] = max(next[rec.Partition], rec.Offset+1)
 	}
-	if err := t.await(ctx, next); err != nil {
-		return nil, err
+	return t.await(ctx, next)
+}
+
+// SendRound is like [Topics.Send], for one of many large rounds. The later stages and the gateways have more work with
+// a round than VIEWER, and a backlog there would delay visitors' likes. So SendRound then rests for as long as VIEWER
+// has worked, which is longer on a busy machine.
+func (t *Topics) SendRound(ctx context.Context, records []*kgo.Record) error {
+	const longestRest = 5 * time.Second // a round that waited for a restart says nothing about the load
+	began := time.Now()
+	if err := t.Send(ctx, records); err != nil {
+		return err
 	}
-	return t.State(ctx)
+	wait.Sleep(ctx, min(time.Since(began)-t.Cluster.CommitInterval, longestRest))
+	return ctx.Err()
 }
 
 // await waits until the position of each listed partition has reached an offset of the intents.
 func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
 	for _, p := range slices.Sorted(maps.Keys(next)) {
 		goal := kadm.ListedOffset{Topic: t.Config.Intents, Partition: p, Offset: next[p]}
-		reached := func() (int64, error) { return t.handled(ctx, p) }
-		if err := t.Cluster.Await(ctx, t.Config.Group, ErrStopped, goal, reached); err != nil {
+		if err := t.Cluster.Await(ctx, t.Config.Group, ErrStopped, goal, t.handled(ctx, p)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// handled returns the offset before which VIEWER has handled the intents of a partition.
-func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
-	ranges, err := t.PairRangesCutShort(ctx)
-	if err != nil || int(p) >= len(ranges) {
-		return 0, err
+// handled returns a function for the offset before which VIEWER has handled the intents of a partition. Reading a
+// position costs the broker many times as much as a listing, so the function does that only after a commit.
+func (t *Topics) handled(ctx context.Context, p int32) func() (int64, error) {
+	var end, next int64
+	return func() (int64, error) {
+		ranges, err := t.PairRangesCutShort(ctx)
+		if err != nil || int(p) >= len(ranges) || ranges[p].To == end {
+			return next, err
+		}
+		pos, err := t.Position(ctx, ranges[p])
+		if end, next = ranges[p].To, 0; pos != nil && pos.Topic == t.IntentsID() {
+			next = pos.Next
+		}
+		return next, err
 	}
-	pos, err := t.Position(ctx, ranges[p])
-	if pos == nil || pos.Topic != t.IntentsID() {
-		return 0, err
-	}
-	return pos.Next, nil
 }
 
 // Drain waits until VIEWER has handled all intents so far.
