@@ -21,6 +21,9 @@ const (
 	bufferFilter, bufferBlock = 0.01, 32 << 10
 	// Compactions are kept short, since one thread does them for all stores of the process, COUNT's included.
 	fileBytes, levelBytes, compactionBytes = 16 << 20, 32 << 20, 256 << 20
+	// Merging flushed tables rewrites the whole next level, so twice the usual number are collected. Look-ups have to
+	// ask more tables, but a [filter] spares a busy store most of them.
+	flushedTables = 8
 	// The bounds of [openFiles]. Each open table takes some memory.
 	leastFiles, mostFiles = 80, 512
 )
@@ -162,6 +165,7 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	o.SetBlockBasedTableFactory(t)
 
 	o.SetLevelCompactionDynamicLevelBytes(true)
+	o.SetLevel0FileNumCompactionTrigger(flushedTables)
 	o.SetTargetFileSizeBase(fileBytes)
 	o.SetMaxBytesForLevelBase(levelBytes)
 	o.SetMaxCompactionBytes(compactionBytes)
