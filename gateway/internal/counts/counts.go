@@ -105,6 +105,10 @@ func (c *Counts) Unsaved() int { return len(c.values.unsaved) }
 // Complete reads the rows of the changed videos, which a change itself does not.
 func (c *Counts) Complete() error { return c.values.completeAll() }
 
+// ReadAhead does most of the work of [Counts.Complete] in the background, if there is much. It reports whether that is
+// still under way.
+func (c *Counts) ReadAhead() bool { return c.values.readAhead() }
+
 // Changed returns what a save must write. It is valid until the next change.
 func (c *Counts) Changed() ([]kv.Row, Summary, error) {
 	if err := c.Complete(); err != nil {

@@ -1,9 +1,7 @@
 package counts
 
 import (
-	"fmt"
 	"hash/maphash"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,9 +21,6 @@ const (
 	copiesBytes  = 8 << 20 // the memory for copies, unless the store grants more
 )
 
-// manyRows is the number of rows from which on it pays to read them in order.
-const manyRows = 2000
-
 // table holds the values of all videos. With a store, only those that have changed since the last save must be in
 // memory. Beside them, it keeps copies of rows that were lately read or saved, including rows that the store lacks.
 // Only the writer changes counts, in one goroutine at a time.
@@ -40,6 +35,7 @@ type table struct {
 	mostCopies int      // of a shard
 	unsaved    []unsavedVideo
 	whole      int          // so many of the first unsaved videos are known not to be partial
+	ahead      *readAhead   // nil unless one has begun
 	videos     atomic.Int64 // those that have counts; a new one may be missing while its values are partial
 	attached   atomic.Bool  // the rows on the disk belong to this table; until then, they are ignored
 	// written is a Bloom filter of all videos that the store may have. It is set only while
@@ -70,45 +66,6 @@ func newTable(disk kv.Store) *table {
 func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, string(id)) }
 
 func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
-
-// complete adds the row of a video to its values, if they are partial. The caller holds the shard's lock.
-func (t *table) complete(id likes.VideoID, v *values, get func(kv.Store, []byte) ([]byte, error)) error {
-	if !v.partial {
-		return nil
-	}
-	row, err := get(t.disk, []byte(id))
-	if err != nil {
-		return err
-	}
-	saved, err := parseRow(row)
-	if err != nil {
-		return kv.ReadError(fmt.Errorf("counts of video %q: %w", id, err))
-	}
-	if saved.empty() && !v.empty() {
-		t.videos.Add(1)
-	}
-	v.inherit(&saved)
-	return nil
-}
-
-// completeAll completes all partial values.
-func (t *table) completeAll() error {
-	rest, get := t.unsaved[t.whole:], kv.Store.Get
-	if len(rest) >= manyRows {
-		slices.SortFunc(rest, func(a, b unsavedVideo) int { return strings.Compare(string(a.id), string(b.id)) })
-		get = kv.Store.GetNext
-	}
-	for _, v := range rest {
-		v.shard.mu.Lock()
-		err := t.complete(v.id, v.values, get)
-		v.shard.mu.Unlock()
-		if err != nil {
-			return err
-		}
-		t.whole++
-	}
-	return nil
-}
 
 // trim drops copies until the shard has at most so many. They are chosen by chance: a popular video is soon back.
 func (s *shard) trim(most int) {
@@ -291,6 +248,7 @@ func (s *shard) eachWithPrefix(prefix string, use func(likes.VideoID, *values)) 
 
 // clear drops everything in memory.
 func (t *table) clear() {
+	t.endReadAhead()
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()

@@ -3,6 +3,7 @@ package counts
 import (
 	"cmp"
 	"errors"
+	"runtime"
 	"slices"
 	"strconv"
 	"testing"
@@ -59,6 +60,39 @@ func TestFloodIsReadInOrderAndLeavesTheCopiesAlone(t *testing.T) {
 	c.Total("popular")
 	if d.reads > 0 || len(d.inOrder) != flood || !slices.IsSorted(d.inOrder) || c.Videos() != flood {
 		t.Errorf("%d videos after %d single reads, and %d that should be in order", c.Videos(), d.reads, len(d.inOrder))
+	}
+}
+
+// The writer goes on while a flood's rows are read. The save then reads only the newer ones, and loses nothing.
+func TestReadAhead(t *testing.T) {
+	d := &countedDisk{Store: kvtest.New()}
+	c := New(pane, d)
+	c.Resume(Summary{})
+	set := func(from, to int, total int64) {
+		for i := from; i < to; i++ {
+			c.SetRunning(&likes.RunningCounts{Video: likes.VideoID(strconv.Itoa(i)), Total: total})
+		}
+	}
+	set(0, slowRows-1, 1)
+	if c.ReadAhead(); c.values.ahead != nil {
+		t.Fatal("too few rows are read ahead")
+	}
+	set(0, slowRows, 1)
+	c.ReadAhead()
+	set(slowRows/2, slowRows+10, 2)
+	for c.ReadAhead() {
+		runtime.Gosched()
+	}
+	ahead := len(d.inOrder)
+	summary := save(t, c, d)
+	if ahead != slowRows || d.reads != 10 || summary.Videos != slowRows+10 {
+		t.Errorf("%d rows were read ahead, and %d by the save of %d videos", ahead, d.reads, summary.Videos)
+	}
+	c.Resume(summary)
+	for id, want := range map[int]int64{0: 1, slowRows - 1: 2, slowRows + 9: 2} {
+		if got, err := c.Total(likes.VideoID(strconv.Itoa(id))); got != want || err != nil {
+			t.Errorf("video %d has the total %d and the error %v, want %d", id, got, err, want)
+		}
 	}
 }
 

@@ -127,8 +127,12 @@ func (s *saver) saveIfDue() {
 		close(done)
 	default:
 	}
-	switch next, reason := decide(s.situation()); next {
+	now := s.situation()
+	switch next, reason := decide(now); next {
 	case doSave:
+		if now.mayReadAhead() && s.intake.counts.ReadAhead() {
+			return
+		}
 		s.cfg.Log.Debug("saving counts", "why", reason)
 		s.save()
 	case doProbe:

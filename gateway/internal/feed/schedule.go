@@ -16,7 +16,7 @@ const (
 // On a busy gateway, most changed videos soon change again. So if manyUnsaved have changed, they are saved less often.
 const (
 	manyUnsaved   = 5000
-	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB
+	mostUnsaved   = 4 * kv.MaxUnsaved // about 40 MiB; half as many again may come while their rows are read
 	saveManyEvery = 5 * time.Second
 )
 
@@ -89,4 +89,10 @@ func decide(s situation) (_ action, reason string) {
 		return doProbe, reason
 	}
 	return doWait, reason
+}
+
+// mayReadAhead reports whether a save that is due may wait until the rows of the changed videos are read. That is most
+// of its time, and running counts go on meanwhile. A full history could not.
+func (s situation) mayReadAhead() bool {
+	return s.phase == live && !s.failing && s.counts < mostUnsaved*3/2 && s.history < kv.MaxUnsaved
 }

@@ -1,0 +1,101 @@
+package counts
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"distributed-counter/internal/kv"
+	"distributed-counter/likes"
+)
+
+const (
+	// manyRows is the number of rows from which on it pays to read them in order.
+	manyRows = 2000
+	// slowRows is the number of rows from which on reading them takes so long that the writer should not wait.
+	slowRows = kv.MaxUnsaved
+)
+
+// complete adds the row of a video to its values, if they are partial. The caller holds the shard's lock.
+func (t *table) complete(id likes.VideoID, v *values, get func(kv.Store, []byte) ([]byte, error)) error {
+	if !v.partial {
+		return nil
+	}
+	row, err := get(t.disk, []byte(id))
+	if err != nil {
+		return err
+	}
+	saved, err := parseRow(row)
+	if err != nil {
+		return kv.ReadError(fmt.Errorf("counts of video %q: %w", id, err))
+	}
+	if saved.empty() && !v.empty() {
+		t.videos.Add(1)
+	}
+	v.inherit(&saved)
+	return nil
+}
+
+// completeEach reorders some videos, and completes them. It returns how many of the first ones are complete.
+func (t *table) completeEach(videos []unsavedVideo) (int, error) {
+	get := kv.Store.Get
+	if len(videos) >= manyRows {
+		slices.SortFunc(videos, func(a, b unsavedVideo) int { return strings.Compare(string(a.id), string(b.id)) })
+		get = kv.Store.GetNext
+	}
+	for i, v := range videos {
+		v.shard.mu.Lock()
+		err := t.complete(v.id, v.values, get)
+		v.shard.mu.Unlock()
+		if err != nil {
+			return i, err
+		}
+	}
+	return len(videos), nil
+}
+
+// completeAll completes all partial values.
+func (t *table) completeAll() error {
+	t.endReadAhead()
+	n, err := t.completeEach(t.unsaved[t.whole:])
+	t.whole += n
+	return err
+}
+
+// readAhead begins to complete the partial values in the background, if they are many. It reports whether that is
+// still under way.
+func (t *table) readAhead() bool {
+	if t.ahead == nil {
+		if len(t.unsaved)-t.whole < slowRows {
+			return false
+		}
+		a := &readAhead{videos: slices.Clone(t.unsaved[t.whole:]), done: make(chan struct{})}
+		t.ahead = a
+		go func() {
+			defer close(a.done)
+			a.whole, _ = t.completeEach(a.videos) // completeAll meets the error again
+		}()
+	}
+	select {
+	case <-t.ahead.done:
+		return false
+	default:
+		return true
+	}
+}
+
+// readAhead is a goroutine that completes a copy of the unsaved videos after the first [table.whole].
+type readAhead struct {
+	done   chan struct{} // the other fields belong to the goroutine until it is closed
+	videos []unsavedVideo
+	whole  int // so many of the first videos are complete
+}
+
+// endReadAhead waits for the goroutine of [table.readAhead], if there is one, and takes its result.
+func (t *table) endReadAhead() {
+	if a := t.ahead; a != nil {
+		<-a.done
+		copy(t.unsaved[t.whole:], a.videos)
+		t.whole, t.ahead = t.whole+a.whole, nil
+	}
+}
