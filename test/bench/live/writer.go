@@ -35,7 +35,7 @@ type writer struct {
 	queue  chan parcel
 	stored atomic.Int64 // likes that the broker has acknowledged
 
-	ids     [videos][]byte
+	id      []byte  // of the last like; a table of all ids would not fit into the CPU's cache
 	batches []batch // by partition
 }
 
@@ -55,9 +55,7 @@ func newWriter(ctx context.Context, client *kgo.Client, topic string) (*writer, 
 	}
 	w := &writer{client: client, topic: listed[topic], queue: make(chan parcel, mostQueued)}
 	w.batches = make([]batch, len(w.topic.Partitions))
-	for video := range w.ids {
-		w.ids[video] = []byte(videoID(video))
-	}
+	w.id = []byte(videoID(0))
 	return w, nil
 }
 
@@ -91,7 +89,10 @@ func (w *writer) add(p parcel) int {
 			b.encoded = append(b.encoded[:0], make([]byte, recordbatch.HeaderBytes)...)
 		}
 		b.MaxTimestamp = at
-		r := kmsg.Record{TimestampDelta64: at - b.FirstTimestamp, OffsetDelta: b.NumRecords, Value: w.ids[video]}
+		for i, rest := len(w.id)-1, videos-1; rest > 0; i, rest, video = i-1, rest/10, video/10 {
+			w.id[i] = byte('0' + video%10)
+		}
+		r := kmsg.Record{TimestampDelta64: at - b.FirstTimestamp, OffsetDelta: b.NumRecords, Value: w.id}
 		start := len(b.encoded)
 		b.encoded = r.AppendTo(b.encoded)
 		b.encoded[start] = byte(len(b.encoded)-start-1) << 1 // the record's length is a varint of one byte
