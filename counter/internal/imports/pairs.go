@@ -107,6 +107,8 @@ func ship(
 		}
 		round, *rows = append(round, load{in, p, last}), nil
 	}
+	pacer := cluster.Pacer{Rest: 1, Fixed: t.Cluster.CommitInterval}
+	sendRound := func() error { return send(ctx, t, round, complete) }
 	var done int64
 	err := each(func(row pairs.Row) error {
 		p := int(pairs.Owner(row.Viewer, len(open)))
@@ -121,7 +123,7 @@ func ship(
 			return nil
 		}
 		defer func() { round = nil; progress(done) }()
-		return send(ctx, t, round, complete)
+		return pacer.Round(ctx, sendRound)
 	})
 	if err != nil {
 		return err
@@ -132,15 +134,11 @@ func ship(
 		}
 		seal(p, &open[p], true)
 	}
-	return send(ctx, t, round, complete)
+	return pacer.Round(ctx, sendRound)
 }
 
 // send sends a round, and waits until it is applied.
 func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]load) error) error {
-	post := t.SendRound
-	if round[len(round)-1].last {
-		post = t.Send
-	}
 	if err := complete(round); err != nil {
 		return err
 	}
@@ -148,7 +146,7 @@ func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]
 	for i, l := range round {
 		records[i] = t.Record(l.partition, l.Intent)
 	}
-	if err := post(ctx, records); err != nil {
+	if err := t.Send(ctx, records); err != nil {
 		return err
 	}
 	for i, l := range round {

@@ -147,6 +147,7 @@ func (s *shipment) run(ctx context.Context, plan *Plan, each Each, progress func
 			s.lanes[p].open.Base = plan.base[p]
 		}
 	}
+	pacer := cluster.Pacer{Rest: 0.5} // only the gateways come after COUNT
 	var done int64
 	err := each(func(t window.ImportedTotal) error {
 		s.lanes[likes.Partition([]byte(t.ID), len(s.lanes))].add(t)
@@ -154,12 +155,12 @@ func (s *shipment) run(ctx context.Context, plan *Plan, each Each, progress func
 			return nil
 		}
 		defer progress(done)
-		return s.round(ctx, plan, t.ID)
+		return pacer.Round(ctx, func() error { return s.round(ctx, plan, t.ID) })
 	})
 	if err != nil {
 		return err
 	}
-	return s.round(ctx, plan, window.AllVideos)
+	return pacer.Round(ctx, func() error { return s.round(ctx, plan, window.AllVideos) })
 }
 
 // shipment is an import under way.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
 )
 
@@ -31,13 +32,16 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 	}
 	var round []*kgo.Record
 	var done int64
+	// Most of the work comes after VIEWER: COUNT and the gateways must read each video from their disks.
+	pacer := cluster.Pacer{Rest: 2, Fixed: t.Cluster.CommitInterval}
+	send := func() error { return t.Send(ctx, round) }
 	err := each(func(in pairs.Intent) error {
 		rec := t.Record(int(pairs.Owner(in.Viewer, len(t.Intents.Partitions))), in)
 		rec.Headers = byOperator(in.Chore)
 		if round, done = append(round, rec), done+1; len(round) < roundIntents {
 			return nil
 		}
-		err := t.SendRound(ctx, round)
+		err := pacer.Round(ctx, send)
 		round = nil
 		t.Cluster.Progress(verb, done, n, "pairs")
 		return err
@@ -45,7 +49,7 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 	if err != nil {
 		return err
 	}
-	if err := t.Send(ctx, round); err != nil {
+	if err := pacer.Round(ctx, send); err != nil {
 		return err
 	}
 	return t.Cluster.AwaitSummed(ctx)

@@ -6,14 +6,12 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/wait"
 )
 
 // ErrStopped is the error if no processor runs VIEWER.
@@ -61,19 +59,6 @@ func (t *Topics) Send(ctx context.Context, records []*kgo.Record) error {
 		next[rec.Partition] = max(next[rec.Partition], rec.Offset+1)
 	}
 	return t.await(ctx, next)
-}
-
-// SendRound is like [Topics.Send], for one of many large rounds. The later stages and the gateways have more work with
-// a round than VIEWER, and a backlog there would delay visitors' likes. So SendRound then rests for as long as VIEWER
-// has worked, which is longer on a busy machine.
-func (t *Topics) SendRound(ctx context.Context, records []*kgo.Record) error {
-	const longestRest = 5 * time.Second // a round that waited for a restart says nothing about the load
-	began := time.Now()
-	if err := t.Send(ctx, records); err != nil {
-		return err
-	}
-	wait.Sleep(ctx, min(time.Since(began)-t.Cluster.CommitInterval, longestRest))
-	return ctx.Err()
 }
 
 // await waits until the position of each listed partition has reached an offset of the intents.
