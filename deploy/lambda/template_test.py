@@ -39,9 +39,8 @@ def read(template):
 
 def generate(folder, *flags):
     """Writes the copy of template.yaml that a build makes into a folder, and returns its path."""
-    as_built = ["-gcflags=all=-dwarf=false", "-trimpath"]  # as lambda.sh, so that Go's cache has the program
-    command = ["go", "run", *as_built, "./scripts/build/internal/samcopy", *flags, f"{folder}/videos"]
-    subprocess.run(command, cwd=ROOT, check=True, env=os.environ | {"CGO_ENABLED": "0"})
+    run = ["scripts/build/go.sh", "--no-cgo", "go", "run", "-trimpath"]  # as lambda.sh, so that Go's cache has the program
+    subprocess.run([*run, "./scripts/build/internal/samcopy", *flags, f"{folder}/videos"], cwd=ROOT, check=True)
     return pathlib.Path(folder, "videos.yaml")
 
 

@@ -33,7 +33,7 @@ VERSION     = $(shell git describe --tags --always --dirty 2>/dev/null || echo d
 COMMIT      = $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-w -X distributed-counter/internal/process.version=$(VERSION) -X distributed-counter/internal/process.commit=$(COMMIT) $(1)"
 BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
-BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false -gcflags=all=-dwarf=false $(TAGS) $(LDFLAGS) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh plain && scripts/build/progress.sh "building: a few minutes the first time" scripts/build/go.sh --no-cgo go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/
 
 # The workspace that deps.sh offers is for plain go commands. It lacks our other modules, and a release needs the binding
 # of go.mod.

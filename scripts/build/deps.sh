@@ -89,7 +89,7 @@ need_memory() {
   local free steps
   free=$(available_memory)
   [[ -n $free && $free -lt $memory_needed && ${LOW_MEMORY:-} != try ]] || return 0
-  steps=$(CGO_ENABLED=0 GOPROXY=off go build -n -gcflags=all=-dwarf=false github.com/twmb/franz-go/pkg/kgo 2>&1) &&
+  steps=$(GOPROXY=off scripts/build/go.sh --no-cgo go build -n github.com/twmb/franz-go/pkg/kgo 2>&1) &&
     [[ $steps != */compile* ]] ||
     die "The build needs $memory_needed MiB of memory, but only $free MiB are available. $memory_advice" \
       $'\nTo try it anyway, add LOW_MEMORY=try.'

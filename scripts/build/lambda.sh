@@ -39,19 +39,19 @@ esac
 # compile GOOS GOARCH FILE builds an executable that does not depend on this machine's C library, paths or git state.
 # The tag lambda.norpc leaves out the RPC protocol that only Lambda's retired go1.x runtime used.
 compile() {
-  CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOFLAGS='' scripts/build/progress.sh "building the Lambda for $2: a minute the first time" \
-    go build -v -buildvcs=false -gcflags=all=-dwarf=false -tags lambda.norpc -trimpath \
+  GOOS=$1 GOARCH=$2 GOFLAGS='' scripts/build/progress.sh "building the Lambda for $2: a minute the first time" \
+    scripts/build/go.sh --no-cgo go build -v -buildvcs=false -tags lambda.norpc -trimpath \
     -ldflags "-s -w -X main.version=${VERSION:-development} -X main.commit=${COMMIT:-unknown}" -o "$3" ./functions
 }
 
+# run PACKAGE ARGUMENT… runs a tool on this machine. With -trimpath, it shares compiled packages with the Lambda.
+run() { GOOS='' GOARCH='' GOFLAGS='' scripts/build/go.sh --no-cgo go run -trimpath "$@"; }
+
 mkdir -p "$folder"
 compile "$system" $goarch "$folder/bootstrap"
-CGO_ENABLED=0 GOOS='' GOARCH='' GOFLAGS='' go run -gcflags=all=-dwarf=false -trimpath \
-  github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o "$folder.zip" "$folder/bootstrap" 2>&1 |
-  sed '/ wrote /d' >&2
+run github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o "$folder.zip" "$folder/bootstrap" 2>&1 | sed '/ wrote /d' >&2
 say "$(cksum <"$folder.zip") ${VERSION:-} ${COMMIT:-}" >"$folder.cksum"
-CGO_ENABLED=0 GOOS='' GOARCH='' GOFLAGS='' go run -gcflags=all=-dwarf=false -trimpath ./scripts/build/internal/samcopy \
-  -architecture $architecture -versions=$versions -built "$sam_folder" "$folder"
+run ./scripts/build/internal/samcopy -architecture $architecture -versions=$versions -built "$sam_folder" "$folder"
 say "$folder/bootstrap: $system/$goarch, $(($(wc -c <"$folder/bootstrap") / 1000)) kB; zipped $(($(wc -c <"$folder.zip") / 1000)) kB"
 [ "$folder" -ef dist/videos ] || exit 0
 cp scripts/build/sam/videos.mk dist/videos/Makefile

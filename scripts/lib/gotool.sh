@@ -9,7 +9,7 @@ go_tool() {
   [[ $(go version "$tool" 2>/dev/null) != *": $(go env GOVERSION)" ]] || return 0
   mkdir -p dist/tools
   # Replace GOFLAGS: it may contain -modfile, and "go install PACKAGE@VERSION" refuses that flag.
-  GOFLAGS=-buildvcs=false CGO_ENABLED=0 GOBIN=$PWD/dist/tools scripts/build/progress.sh \
-    "building ${1##*/} $2: $3 the first time" go install -v -gcflags=all=-dwarf=false -ldflags -s "$1@$2"
+  GOFLAGS=-buildvcs=false GOBIN=$PWD/dist/tools scripts/build/progress.sh \
+    "building ${1##*/} $2: $3 the first time" scripts/build/go.sh --no-cgo go install -v -ldflags -s "$1@$2"
   mv "dist/tools/${1##*/}" "$tool"
 }

@@ -12,7 +12,7 @@ files=deploy/one-server
 # found PATTERN FILE… prints the distinct texts that match a pattern.
 found() { grep -Eoh "$@" | sort -u | xargs; }
 
-CGO_ENABLED=0 go build -buildvcs=false -o "$tmp/" ./counter ./gateway ./standalone
+scripts/build/go.sh --no-cgo go build -buildvcs=false -o "$tmp/" ./counter ./gateway ./standalone
 template=$(sed -E 's/@HOST@/likes.localhost/; s|@ORIGINS@|http://site.localhost|; s/@RUNNER@/systemd/; s/@PROXY@/own/
   s/@([A-Z_]+SECRET)@/&0123456789abcdefghijklmnopq/' $files/settings.env)
 
