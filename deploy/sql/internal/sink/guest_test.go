@@ -294,9 +294,22 @@ func TestFileOfTheSite(t *testing.T) {
 	}
 	stop()
 
-	steps := exec.CommandContext(t.Context(), "sh", "-ec", indented(section(t, "Moving to a file of its own")))
-	steps.Dir = filepath.Dir(file)
-	if out, err := steps.CombinedOutput(); err != nil {
+	move := func() ([]byte, error) {
+		steps := exec.CommandContext(t.Context(), "sh", "-ec", indented(section(t, "Moving to a file of its own")))
+		steps.Dir = filepath.Dir(file)
+		return steps.CombinedOutput()
+	}
+	for kind, definition := range map[string]string{
+		"VIEW":    "AS SELECT *\nFROM Likes_Totals",
+		"TRIGGER": "AFTER UPDATE ON likes_totals BEGIN UPDATE posts SET id = id; END",
+	} {
+		mustRun(t, r.sink.db, "CREATE "+kind+" of_the_site "+definition+";")
+		if out, err := move(); err == nil || !strings.Contains(string(out), "of_the_site") {
+			t.Fatalf("beside a %s of the site, the move printed %q and ended with %v; want a refusal", kind, out, err)
+		}
+		mustRun(t, r.sink.db, "DROP "+kind+" of_the_site;")
+	}
+	if out, err := move(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	r.sink = r.kafka.sink(mustOpen(t, own))
