@@ -28,7 +28,7 @@ check:
   timeout: 1h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
   parallel:
-    matrix: [{TARGET: [test, check, check-web, test-lambda, test-all, test-web, test-kafka-quick, test-network-quick]}] # the last needs a privileged runner
+    matrix: [{TARGET: [check-go, check-scripts, check-web, test-lambda, test-all, test-web, test-kafka-quick, test-network-quick]}] # the last needs a privileged runner
   script: [.ci/run "$TARGET"]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.

@@ -1,4 +1,4 @@
-# `make check` applies these rules to Go code, in addition to gofmt and vet. No linter is on by default,
+# `make check` applies these rules to Go code, in addition to gofmt. No linter is on by default,
 # and the comment beside each rule gives its reason. scripts/test/lint-go.sh runs a pinned version of golangci-lint.
 version: "2"
 
@@ -8,6 +8,7 @@ run:
 linters:
   default: none
   enable:
+    - govet # the checks of go vet, which share the parsed packages with the other linters here
     - staticcheck # finds real mistakes, and checks that names, doc comments and errors follow Go's conventions
     - unused # people waste time when they read and maintain unused code
     - errcheck # an ignored error can lose a like; write `_ =` where an error may be ignored

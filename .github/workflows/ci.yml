@@ -22,7 +22,7 @@ jobs:
     timeout-minutes: 60
     strategy:
       fail-fast: false
-      matrix: {TARGET: [test, check, check-web, test-lambda, test-all, test-web, test-kafka-quick, test-network-quick]}
+      matrix: {TARGET: [check-go, check-scripts, check-web, test-lambda, test-all, test-web, test-kafka-quick, test-network-quick]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}

@@ -22,5 +22,5 @@ unshare --net --mount true || die "this machine allows no new namespaces: in a c
 . deploy/kafka/nodes.sh
 need_java
 fetch_jars # the hosts cannot download them
-exec go test ./test/chaos -run '^TestNetwork$' -count 1 -timeout 40m -v \
+exec go test -vet=off ./test/chaos -run '^TestNetwork$' -count 1 -timeout 40m -v \
   -exec "unshare --net --mount ../../scripts/test/network.sh inside" -args -kafka "$@"

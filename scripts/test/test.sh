@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|plain|race|all] PACKAGE…
+# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|plain|race|all|prepare] PACKAGE…
 #   quick  the tests that -short leaves in; ./... then leaves out test/bench/ and scripts/
 #   plain  all tests, without the race detector
 #   race   the tests that are not too slow for the race detector, with the detector
 #   all    the tier "race", and then the tests that it has left out
+# With "prepare", it only compiles the tier "race".
 # The events of each pass, with the time of each test, go to dist/tests/, or to the folder TEST_EVENTS.
 # Package internal/testing/faketime explains the tag synctests. With pebblegozstd, Pebble uses the zstd that the gateway
 # ships with, although tests have cgo. Package internal/loan explains checkloans.
@@ -23,7 +24,7 @@ export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
 tags=synctests,pebblegozstd,checkloans${TEST_TAGS:+,$TEST_TAGS}
 tier=all
-case ${1:-} in quick | plain | race | all) tier=$1 && shift ;; esac
+case ${1:-} in quick | plain | race | all | prepare) tier=$1 && shift ;; esac
 # gotestsum is a tool in go.mod, so that "go mod download" fetches all that the tests need.
 scripts/build/progress.sh "building gotestsum: ten seconds the first time" go build -v -o dist/tools/ tool
 events=${TEST_EVENTS:-dist/tests}
@@ -74,6 +75,8 @@ if [ "$tier" = quick ]; then
   compile
   pass quick -short -parallel $((2 * cores)) "${packages[@]}"
   explain_skips
+elif [ "$tier" = prepare ]; then
+  go list -tags "$tags" -race -export -deps -test "${packages[@]}" >/dev/null # unlike go test, this links nothing
 elif [ "$tier" = plain ]; then
   compile
   pass plain "${packages[@]}"

@@ -10,6 +10,7 @@ SEEDS ?= 1000 ## the number of random runs:  make simulate SEEDS=20
 FIRST ?= 1 ## the seed of the first random run:  make simulate FIRST=5000
 FUZZTIME ?= 1m ## how long each fuzz target runs:  make fuzz PKG=./likes FUZZTIME=10s
 STEPS ?= ## the nightly steps to run, by default all; scripts/test/nightly.sh lists them:  make test-nightly STEPS="nocgo fuzz"
+PIECES ?= ## a pattern for the pieces of check-release, by default all:  make check-release PIECES=Upgrade
 DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 
 .PHONY: check-changed
@@ -24,17 +25,21 @@ test-race: deps ## the tests that are fast enough for the race detector, with th
 test-all: deps ## all tests, with the slow ones and the race detector
 	@scripts/build/go.sh scripts/test/test.sh all $(PKG)
 
+.PHONY: check-release
+check-release: deps ## 200 simulated seeds, the upgrades, and faults on three brokers: about two hours, in pieces; a run goes on where the last one stopped
+	@scripts/test/check-release.sh $(call text,PIECES)
+
 .PHONY: test-nightly
 test-nightly: deps ## the checks that take too long for each change, with new seeds: many hours, unless STEPS selects some
 	@scripts/test/nightly.sh $(STEPS)
 
 .PHONY: test-kafka-quick
 test-kafka-quick: deps ## the part of test-kafka that each change must pass, with the same faults in every run
-	$(GO) test ./test/chaos -run '^TestKafka$$/^(chaos|viewers|wide)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
+	$(GO) test -vet=off ./test/chaos -run '^TestKafka$$/^(chaos|viewers|wide)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about 35 minutes
-	$(GO) test ./test/chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
+	$(GO) test -vet=off ./test/chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
 	$(GO) test ./functions -run TestHerd -count 1 -timeout 20m -v -args -kafka
 
 .PHONY: test-network test-network-quick
@@ -45,18 +50,18 @@ test-network-quick: build ## the part of test-network that each change must pass
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
-	$(GO) test ./test/chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
+	$(GO) test -vet=off ./test/chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
 test-kafka-long: deps ## test-kafka in full, on each version of Kafka in KAFKAS; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
 	for kafka in $(KAFKAS); do \
-		KAFKA_VERSION=$${kafka#default} $(GO) test ./test/chaos -count 1 -timeout 0 -v -args -kafka -long || exit; \
+		KAFKA_VERSION=$${kafka#default} $(GO) test -vet=off ./test/chaos -count 1 -timeout 0 -v -args -kafka -long || exit; \
 	done
 
 .PHONY: test-upgrade
 test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to KAFKA_VERSION
-	$(GO) test ./test/chaos -run 'Upgrade$$' -count 1 -timeout 40m -v -args -kafka -long
+	$(GO) test -vet=off ./test/chaos -run 'Upgrade$$' -count 1 -timeout 40m -v -args -kafka -long
 
 .PHONY: test-one-server
 test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, with systemd; RUNNER=docker runs it with Compose, DEBIAN=bookworm on Debian 12; needs root
@@ -65,7 +70,7 @@ test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, wit
 
 .PHONY: soak
 soak: deps ## count 1,000 likes/s, half of them viewers', on a real Kafka for DURATION: do memory, goroutines or disk use grow?
-	$(GO) test ./test/chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
+	$(GO) test -vet=off ./test/chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
 
 .PHONY: test-clients
 test-clients: deps ## third-party Socket.IO and Kafka clients, and generated HTTP clients, against the real programs
@@ -76,7 +81,7 @@ test-clients: deps ## third-party Socket.IO and Kafka clients, and generated HTT
 	@scripts/test/provider.sh
 
 .PHONY: test-web
-test-web: build ## the page: unit tests, then browsers against the real programs: about eight minutes
+test-web: build ## the page: unit tests, then browsers against the real programs
 	@scripts/build/web.sh test
 
 .PHONY: check-web
@@ -106,6 +111,12 @@ test-kubernetes: ## the manifests on the cluster of KUBECONFIG: lost pods and vo
 .PHONY: check
 check: deps ## format, vet, tidy, the linters of each language, the tests of scripts, import rules and links
 	@scripts/build/go.sh scripts/test/check.sh
+
+.PHONY: check-go check-scripts
+check-go: deps ## the part of check that formats, vets and lints Go
+	@scripts/build/go.sh scripts/test/check.sh go
+check-scripts: deps ## the part of check that lints the other languages, and tests the scripts
+	@scripts/build/go.sh scripts/test/check.sh scripts
 
 .PHONY: check-security
 check-security: ## known vulnerabilities in what is shipped, by govulncheck and npm audit; needs the internet

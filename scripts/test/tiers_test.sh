@@ -17,18 +17,51 @@ test_both_forges_run_every_target_and_step() {
   done
 }
 
-test_ci_runs_each_target_and_fails_with_any() {
-  local failing
-  machine ci
+# ci_machine makes a machine on which "ci TARGET" runs .ci/run with a make that fails for that target.
+ci_machine() {
+  machine "$1"
   cp -r .ci "$dir"
   sed -i.old -E '/^step (unpack|packages|duckdb)/d' "$dir/.ci/run" # these install tools
   printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes test/simulation web\n' >"$dir/scripts/build/go.sh"
   printf '#!/bin/sh\necho "made $* <$PKG>"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
   chmod +x "$dir/bin/make"
   ci() { PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
-  want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed in * s'
+}
+
+test_ci_runs_each_target_and_fails_with_any() {
+  local failing
+  ci_machine ci
+  want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed*in all'
   for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./test/simulation; do
-    want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*refused"
+    want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*in all?refused"
+  done
+}
+
+test_ci_prints_the_times_and_warns_of_a_slow_step() {
+  ci_machine budget
+  sed -i.old "s/test-web']=[0-9]*/test-web']=-1/" "$dir/.ci/run"
+  want "the end" "$(ci none)" \
+    '*all passed*make test-web*in the background: make*check-go*in all?warning: make test-web took * s, but its budget is -1 s'
+}
+
+test_the_check_of_a_release_goes_on_where_it_stopped() {
+  machine release
+  cd "$dir"
+  git init -q .
+  printf '#!/bin/sh\ncase "$*" in *$FAILING*) exit 1 ;; *$SKIPPED*) echo "--- SKIP" ;; *) echo "--- PASS" ;; esac\n' >scripts/build/go.sh
+  check() { { FAILING=$1 SKIPPED=$2 scripts/test/check-release.sh "${3:-}" 2>&1 || say refused; } | grep -v 'output goes'; }
+  want "a part" "$(check none none 'seeds-1$')" '== seeds-1: passed in * s?1 of * pieces have passed*left: seeds-21 *'
+  want "the rest" "$(check TestUpgrade TestLeaders)" '== seeds-21: passed*failed: TestUpgrade TestLeaders?refused'
+  want "what has failed" "$(check none none | cut -d : -f 1 | xargs)" '== TestUpgrade == TestLeaders * of * on this code.'
+  say 'package p' >p.go
+  want "other code" "$(check none none Wide)" '== TestWideUpgrade: passed in * s?1 of *'
+  want "no such piece" "$(check none none sock)" 'no piece matches sock*refused'
+}
+
+test_each_piece_of_that_check_is_a_test() {
+  local name
+  for name in $(grep -oE '\bTest[A-Z][A-Za-z]+' scripts/test/check-release.sh); do
+    want "$name" "$(grep -h "^func $name(" test/chaos/*_test.go)" 'func *'
   done
 }
 
