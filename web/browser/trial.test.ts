@@ -6,9 +6,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test, type TestContext } from 'vitest'
 import { Clone } from './demo'
 import { card, cell, eventually, lamps, ledger, paste, ready, send, sentAll, settled, total } from './sight'
-import { launch, pane, patience } from './world'
-
-const short = { COUNTER_PANE: `${pane}ms` }
+import { launch, patience, shortPanes } from './world'
 
 let browser: Browser
 beforeAll(async () => void (browser = await launch()))
@@ -16,13 +14,13 @@ afterAll(() => browser?.close())
 
 async function start(onTestFinished: TestContext['onTestFinished']) {
   const clone = new Clone(onTestFinished)
-  const run = await clone.make('run', short)
+  const run = await clone.make('run', shortPanes)
   await run.ready()
   const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'] })
   onTestFinished(() => page.close())
   page.setDefaultTimeout(patience)
   const addresses = { COUNTER_API_ADDR: run.api, COUNTER_GATEWAY_ADDR: new URL(run.origin).host }
-  const restart = (settings = {}) => clone.make('run', { ...short, ...addresses, ...settings })
+  const restart = (settings = {}) => clone.make('run', { ...shortPanes, ...addresses, ...settings })
   const like = (id: string) => eventually(async () => (await fetch(`http://${run.api}/videos/${id}/likes`, { method: 'POST', headers: { 'Idempotency-Key': id } })).status).toBe(200)
   return { clone, run, page, restart, like }
 }

@@ -13,6 +13,9 @@ const titles = ['Stream processing made simple', 'Faust rocks', 'How to create d
 /** The length of the shortest window in milliseconds. A plan of the like generator lasts ten such windows. */
 export const pane = 2000
 
+/** With the default grace, each test would wait seven seconds for a final count. */
+export const shortPanes = { COUNTER_PANE: `${pane}ms`, COUNTER_GRACE: '1s', COUNTER_IDLE_AFTER: '500ms' }
+
 /** How many milliseconds a test waits for an expectation to hold. The time is long enough for a busy machine. */
 export const patience = 60_000
 
@@ -36,7 +39,7 @@ export class World {
   private constructor([kafka, api, gateway, admin]: number[]) {
     this.#dir = mkdtempSync(join(tmpdir(), 'like-counter-'))
     const broker = `127.0.0.1:${kafka}`
-    this.#settings = { KAFKA_BROKERS: broker, COUNTER_KAFKA_ADDR: broker, COUNTER_API_ORIGINS: '*', COUNTER_PANE: `${pane}ms`,
+    this.#settings = { KAFKA_BROKERS: broker, COUNTER_KAFKA_ADDR: broker, COUNTER_API_ORIGINS: '*', ...shortPanes,
       COUNTER_ANONYMOUS: 'open', COUNTER_LISTINGS: 'public', // settings.test.ts covers the defaults
       COUNTER_VIEWERS: 'off' } // button.test.ts covers viewers
     this.kafka = new Program('standalone', admin!, {
