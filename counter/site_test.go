@@ -25,7 +25,6 @@ import (
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
-	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"
@@ -68,7 +67,6 @@ func underFakeTime(t *testing.T, test func(*testing.T)) {
 // inSite runs a test in a site whose running processor has counted seven likes. Five of
 // them are in a final count.
 func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
-	race.SkipDetector(t)
 	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)
 		s.startKafka(kafka...)
@@ -82,8 +80,7 @@ func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
 	})
 }
 
-// inEmptySite runs a test in a site without likes, whose running processor has the stage VIEWER. It is for tests in
-// which little time passes, so the race detector sees them too.
+// inEmptySite runs a test in a site without likes, whose running processor has the stage VIEWER.
 func inEmptySite(t *testing.T, test func(*site)) {
 	underFakeTime(t, func(t *testing.T) {
 		s := newSite(t)

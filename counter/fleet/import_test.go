@@ -40,7 +40,6 @@ type importSite struct {
 }
 
 func inImportSite(t *testing.T, seed uint64, test func(*importSite)) {
-	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := &importSite{site: newSite(t), random: rand.New(rand.NewPCG(seed, 1)), want: map[string]int64{}}
 		s.Cfg.Pane, s.Cfg.Grace = 2*time.Second, time.Second

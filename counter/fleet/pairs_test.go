@@ -36,7 +36,6 @@ type pairSite struct {
 }
 
 func inPairSite(t *testing.T, test func(*pairSite)) {
-	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		test(newPairSite(t))
 	})
