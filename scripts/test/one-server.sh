@@ -14,11 +14,12 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 runner=${1:-systemd} debian=${DEBIAN:-trixie}
 kept=$PWD/dist/one-server # what is fetched or compiled; delete it to take newer packages
-stories=${STORIES:-caddy nginx database last-release upgrade}
-# Servers are upgraded from these releases. For the older one, setup.sh has to adapt its settings and its Kafka.
-readonly last_release=686fcfa2 old_release=82bfbe39
+stories=${STORIES:-caddy nginx database own-database upgrade}
+# Servers are upgraded from these releases. The first has a database whose tables need new rights. For the older one,
+# setup.sh has to adapt its settings and its Kafka.
+readonly database_release=686fcfa2 old_release=82bfbe39
 releases=()
-[[ $stories != *last-release* ]] || releases+=("$last_release")
+[[ $stories != *own-database* ]] || releases+=("$database_release")
 [[ $stories != *upgrade* ]] || releases+=("$old_release")
 site=http://site.localhost:8080 counter=https://likes.localhost
 export CURL_CA_BUNDLE

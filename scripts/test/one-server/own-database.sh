@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# A story of one-server.sh: a server of the last release, with a database and copies over SFTP, is upgraded.
+# A story of one-server.sh: a server of 0.15.0, with a database and copies over SFTP, is upgraded.
 # Needs Linux.
 password=Hush-$RANDOM
 new_server last
 add_packages postgresql rclone openssh-server
-set_up_release "$last_release"
+set_up_release "$database_release"
 eventually "the server is healthy" healthy
 sign_in
 same "the first likes" "$(like ann 2) $(like bob 2) $(like ann 3)" "202 202 202"
