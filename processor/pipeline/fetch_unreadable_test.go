@@ -128,13 +128,11 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 	}
 }
 
-// If a batch has fewer records than its header states, the client repeats its request without an error
-// and without a pause. Such a batch must not keep windows from closing, because the windows also hold
-// the likes of other partitions. This test runs in real time, because the fake clock of synctest would
-// not advance while the client is busy repeating its request.
-func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
-	race.SkipSlow(t)
-	t.Parallel()
+// A batch that has fewer records than its header states must not keep windows from closing, because the windows also
+// hold the likes of other partitions.
+func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) { synctest.Test(t, testBatchThatIsCut) }
+
+func testBatchThatIsCut(t *testing.T) {
 	cfg, kafka := pipelinetest.New(t)
 	cfg.Pane, cfg.Grace, cfg.IdleAfter = time.Second, 0, 100*time.Millisecond
 	stop := pipelinetest.Start(t, cfg)

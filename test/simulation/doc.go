@@ -198,8 +198,7 @@
 // so an unclean election restarts all brokers. A partition loses either all of a
 // transaction's records or none of them.
 //
-// Strangers never write a batch with fewer records than its header states. A Kafka client would fetch such a
-// batch again and again without a pause, so fake time would stand still. Only the ingestion topic gets damaged
+// Strangers never write a batch with fewer records than its header states. Only the ingestion topic gets damaged
 // batches. The tests in processor and in chaos cover the cases that are left out here.
 //
 // All processes share one heap, so a world cannot measure the resident memory of a

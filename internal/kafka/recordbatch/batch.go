@@ -144,6 +144,9 @@ func (it *Iterator) Header() (name string, value []byte) {
 // Ok reports whether all that was read of the current record was there.
 func (it *Iterator) Ok() bool { return it.record.Ok() }
 
+// Padded reports whether the current record has bytes beyond those that were read of it.
+func (it *Iterator) Padded() bool { return len(it.record.Src) > 0 }
+
 // Trailing reports whether any bytes follow the current record.
 func (it *Iterator) Trailing() bool { return len(it.rest.Src) > 0 }
 

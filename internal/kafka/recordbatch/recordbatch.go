@@ -60,7 +60,7 @@ func Seal(batch []byte) { binary.BigEndian.PutUint32(batch[checksumAt:], checksu
 func checksum(batch []byte) uint32 { return crc32.Checksum(batch[checksumEnd:], castagnoli) }
 
 // UnknownFormat reports whether a whole batch states a format that Kafka does not define. The checksum does not cover
-// that field. franz-go reports such a batch, but also moves past its first offset.
+// that field.
 func UnknownFormat(batch []byte) bool { return batch[magicAt] > magic }
 
 // EpochBefore returns the leader epoch of the last batch of a response that begins before an offset, or [NoEpoch].

@@ -112,7 +112,7 @@ func (d *decoder) nextBatch() {
 	})
 }
 
-// nextRecord decodes the next record of the batch, and reports whether the record is complete.
+// nextRecord decodes the next record of the batch, and reports whether the client would find no fault with it.
 func (d *decoder) nextRecord(r *kgo.Record) bool {
 	b, in := &d.batch, &d.in
 	in.Next()
@@ -128,5 +128,5 @@ func (d *decoder) nextRecord(r *kgo.Record) bool {
 		}
 		r.Headers = d.headers[first:len(d.headers):len(d.headers)]
 	}
-	return in.Ok()
+	return in.Ok() && !in.Padded() && r.Offset < b.End() && (in.Left > 0 || !in.Trailing())
 }

@@ -50,6 +50,10 @@ func FuzzDecoder(f *testing.F) {
 	f.Add([]byte{}, int32(0), int16(0), uint8(3))
 	f.Add(rawRecords(3), int32(4), int16(0), uint8(0))
 	f.Add(rawRecords(3)[:20], int32(3), int16(0), uint8(0))
+	f.Add(rawRecords(3), int32(2), int16(0), uint8(0))
+	padded := append(rawRecords(1), 0)
+	padded[0] += 2 // the record's length, as a varint
+	f.Add(padded, int32(1), int16(0), uint8(0))
 	f.Fuzz(func(t *testing.T, records []byte, n int32, attributes int16, from uint8) {
 		attributes &= recordbatch.AppendTimeBit | recordbatch.TransactionalBit | recordbatch.ControlBit
 		first := rawBatch(0, 0, 10, rawRecords(10))

@@ -37,7 +37,8 @@ var ErrNoMemory = errors.New("the memory for fetches is full of records that no 
 // Memory tracks the memory of all batches that no task has processed yet. Once this amount reaches the limit, the
 // reader pauses each partition whose fetched records still wait for their task. A Memory is also the reader's
 // decompressor: at twice the limit, it refuses to decompress any batch. Without this second limit, one small fetch
-// could decompress to gigabytes before its partition is paused.
+// could decompress to gigabytes before its partition is paused. The client takes a refused batch for a corrupt one, so
+// the reader takes the partition away from it: see [Subscription.readWithinMemory].
 type Memory struct {
 	inner kgo.Decompressor
 	most  int64         // the limit, in bytes
@@ -56,7 +57,7 @@ func newReaderMemory(most int64) (*Memory, error) {
 	return &Memory{inner: inner, most: most, held: new(atomic.Int64)}, nil
 }
 
-// share returns a Memory for a second reader. The limit applies to both readers together.
+// share returns a Memory for a further reader. The limit applies to all readers together.
 func (m *Memory) share() *Memory {
 	return &Memory{inner: m.inner, most: m.most, held: m.held}
 }
@@ -71,7 +72,7 @@ func (m *Memory) Decompress(src []byte, codec kgo.CompressionCodecType) ([]byte,
 	if codec == kgo.CodecNone {
 		return src, nil
 	}
-	if m.held.Load() >= 2*m.most {
+	if m.exhausted() {
 		return nil, ErrNoMemory
 	}
 	out, err := m.inner.Decompress(src, codec)
@@ -99,6 +100,10 @@ func (m *Memory) Lend(src []byte, codec kgo.CompressionCodecType) ([]byte, error
 
 // OnFetchBatchRead implements [kgo.HookFetchBatchRead]. It accounts for the memory of batches that are not compressed.
 func (m *Memory) OnFetchBatchRead(_ kgo.BrokerMetadata, _ string, _ int32, b kgo.FetchBatchMetrics) {
+	m.addUncompressed(b)
+}
+
+func (m *Memory) addUncompressed(b kgo.FetchBatchMetrics) {
 	if b.CompressedBytes == b.UncompressedBytes {
 		m.add(int64(b.UncompressedBytes + recordMemory*b.NumRecords))
 	}
@@ -111,6 +116,22 @@ func (m *Memory) add(size int64) {
 
 // full reports whether the batches that wait for their tasks have reached the limit.
 func (m *Memory) full() bool { return m.held.Load() >= m.most }
+
+// exhausted reports whether those batches have reached twice the limit, so that no batch is decompressed.
+func (m *Memory) exhausted() bool { return m.held.Load() >= 2*m.most }
+
+// refusalWatch is a decompressor that notes whether its Memory has refused a batch. Package kgo does not promise to
+// wrap a decompressor's error, and a refused batch must never pass for an unreadable one, which is skipped.
+type refusalWatch struct {
+	memory  *Memory
+	refused bool
+}
+
+func (w *refusalWatch) Decompress(src []byte, codec kgo.CompressionCodecType) ([]byte, error) {
+	out, err := w.memory.Decompress(src, codec)
+	w.refused = w.refused || errors.Is(err, ErrNoMemory)
+	return out, err
+}
 
 // memoryOf returns how much memory the records of a batch take once they are parsed.
 func memoryOf(records []byte) int64 {

@@ -40,7 +40,7 @@ type Reader struct {
 	fetch  int32          // bytes of a partition to request at a time
 	inZone bool           // the client reads from replicas in its own zone; single requests cannot do that
 	Done   chan struct{}  // closed once [Reader.run] has closed the client
-	around sync.WaitGroup // goroutines that run readAround or readBacklog
+	around sync.WaitGroup // goroutines that read a partition with single requests
 	// ingestion is the name of the ingestion topic. It is set before the reader runs.
 	ingestion string
 	// ids holds the ids that the topics had when the work began. It is complete before the first subscription.
@@ -130,14 +130,12 @@ func (r *Reader) run(ctx context.Context) {
 		if r.wide && time.Until(restUntil) < gatherFor && !fetches.Empty() && !behind(fetches) {
 			restUntil = time.Now().Add(gatherFor)
 		}
-		if full := r.deliver(ctx, fetches); full {
-			wait.Sleep(ctx, memoryPause)
-		}
+		r.deliver(ctx, fetches)
 	}
 }
 
-// deliver passes the result of a poll to the subscriptions. It reports whether a batch was refused for lack of memory.
-func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
+// deliver passes the result of a poll to the subscriptions.
+func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) {
 	// If a partition has lost records, the client rewinds by itself, and fetches the records that replace the lost
 	// ones. A poll may return these new records before the ErrDataLoss. They are dropped here. The task gets them
 	// later, because it subscribes again after any error.
@@ -162,9 +160,6 @@ func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
 			p.Records = nil
 		}
 		f := Fetched{Records: p.Records, Err: p.Err, memory: share}
-		if errors.Is(p.Err, ErrNoMemory) {
-			full, f.Err = true, nil // the client fetches the refused batch again
-		}
 		if sub == nil {
 			r.Memory.Release(share)
 			return
@@ -175,19 +170,22 @@ func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
 		}
 		if !unreadable(f.Err) {
 			sub.push(f)
-			if !full && sub.farBehind(&p.FetchPartition) {
+			if sub.farBehind(&p.FetchPartition) {
 				r.startAround(ctx, sub, sub.readBacklog)
 			}
 			return
 		}
 		f.Err = nil
 		sub.push(f)
-		r.startAround(ctx, sub, sub.readAround)
+		if errors.Is(p.Err, ErrNoMemory) {
+			r.startAround(ctx, sub, sub.readWithinMemory)
+		} else {
+			r.startAround(ctx, sub, sub.readAround)
+		}
 	})
 	for sub, err := range refused { // only now, since the poll may have records after the error
 		r.startAround(ctx, sub, func(ctx context.Context) { sub.skipRefusedCheck(ctx, err) })
 	}
-	return full
 }
 
 // between lets the polling goroutine call f between two polls. It returns when f
@@ -239,6 +237,14 @@ func (r *Reader) consume(at health.TopicPartition, from kgo.Offset) {
 		from = from.WithEpoch(window.NoEpoch) // the client would try forever to check the epoch
 	}
 	r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{at.Topic: {at.Partition: from}})
+}
+
+// stopConsuming takes a partition away from the client. The polling goroutine calls it.
+func (r *Reader) stopConsuming(s *Subscription) {
+	r.cl.RemoveConsumePartitions(s.partitions())
+	// The client has dropped the fetches that no poll has taken. The next poll, which would release their memory, may
+	// not return for a long time.
+	r.Memory.Release(r.Memory.claim())
 }
 
 const (

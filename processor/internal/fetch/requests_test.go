@@ -50,12 +50,14 @@ func (o *onePartition) produce(cl *kgo.Client, value []byte) {
 
 func (o *onePartition) elect() { o.must(o.cluster.MoveTopicPartition(o.at.Topic, 0, 0)) }
 
-func (o *onePartition) startReader() {
-	memory, err := newReaderMemory(64 << 20)
+func (o *onePartition) startReader() { o.startReaderWith(Sizes{Fetch: 1 << 20, Fetches: 64 << 20}) }
+
+func (o *onePartition) startReaderWith(sizes Sizes) {
+	memory, err := newReaderMemory(sizes.Fetches)
 	o.must(err)
 	cl := o.client()
 	r, err := newReader(cl, memory, &Config{
-		Sizes:         Sizes{Fetch: 1 << 20, Fetches: 64 << 20},
+		Sizes:         sizes,
 		ClientOptions: func(string) []kgo.Opt { return o.cluster.ClientOptions() },
 	}, []string{o.at.Topic})
 	o.must(err)

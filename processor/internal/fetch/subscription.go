@@ -58,6 +58,8 @@ type Fetched struct {
 	// which may be later than that of the last record. If next is 0, neither is set.
 	next  int64
 	epoch int32
+	// stable is the partition's last stable offset, after a single request.
+	stable int64
 }
 
 func (f *Fetched) empty() bool {
@@ -189,7 +191,7 @@ func (s *Subscription) Close() {
 		s.r.mu.Lock()
 		delete(s.r.subs, s.At)
 		s.r.mu.Unlock()
-		s.r.cl.RemoveConsumePartitions(s.partitions())
+		s.r.stopConsuming(s)
 		s.r.cl.ResumeFetchPartitions(s.partitions())
 	})
 }
@@ -249,11 +251,7 @@ func (s *Subscription) readBacklog(ctx context.Context) {
 	s.mu.Unlock()
 	_, leader, err := s.requests().Locate(ctx, next, epoch)
 	for end := next + 1; err == nil && next < end; {
-		ahead := backlogAhead
-		if s.r.Memory.full() {
-			ahead = 1 // like the client, fetch only if no other response waits for the task
-		}
-		if !s.waitForTask(ctx, ahead) {
+		if !s.waitForTask(ctx, backlogAhead) {
 			return
 		}
 		var got plainBatches
@@ -266,7 +264,15 @@ func (s *Subscription) readBacklog(ctx context.Context) {
 	if err != nil {
 		s.leaveToClient()
 	}
-	s.returnToClient(next)
+	s.returnToClient()
+}
+
+// readWithinMemory reads a partition to its end with single requests, each of which waits for memory. The client
+// cannot wait for that: it would fetch the refused batch again after a backoff that grows to seconds.
+func (s *Subscription) readWithinMemory(ctx context.Context) {
+	// After an error, the client finds the new leader, or reports the error itself.
+	_ = s.readStretches(ctx, s.r.fetch, func(f *Fetched, _ int32) bool { return f.next >= f.stable })
+	s.returnToClient()
 }
 
 // fetchPlain fetches plain batches, starting at the given offset. It also

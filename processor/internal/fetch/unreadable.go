@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,7 @@ func (r *Reader) startAround(ctx context.Context, s *Subscription, read func(con
 		return
 	}
 	s.around = true
-	r.cl.RemoveConsumePartitions(s.partitions())
+	r.stopConsuming(s)
 	r.around.Go(func() { read(ctx) })
 }
 
@@ -66,9 +67,8 @@ func (s *Subscription) Expect(since time.Time) {
 }
 
 // fetchDirectly makes the reader read a partition with single requests for a while. It is called when no records arrive
-// although the partition has unread records. That happens if a batch has fewer records than its header states: the
-// client requests the batch again forever, without an error. There is a second, rare cause: the client can forget a
-// partition that is added while another partition is being removed.
+// although the partition has unread records. That is rare: the client can forget a partition that is added while
+// another partition is being removed.
 func (s *Subscription) fetchDirectly() {
 	s.activeAt = time.Now()
 	s.r.mu.Lock()
@@ -89,43 +89,54 @@ func (s *Subscription) fetchDirectly() {
 // partition back to the client at the partition's end, or as soon as a request for
 // maxStretch bytes has returned no unreadable batch.
 func (s *Subscription) readAround(ctx context.Context) {
+	if err := s.readStretches(ctx, maxStretch, func(_ *Fetched, size int32) bool { return size == maxStretch }); err != nil {
+		s.push(Fetched{Err: err})
+		return
+	}
+	s.returnToClient()
+}
+
+// readStretches reads a partition with requests that grow to the given size, and pushes their results. It ends at the
+// partition's end, when the partition is no longer read, or when enough reports true of a stretch that was read whole.
+func (s *Subscription) readStretches(ctx context.Context, most int32, enough func(f *Fetched, size int32) bool) error {
 	s.mu.Lock()
 	next, epoch := s.next, s.epoch
 	s.mu.Unlock()
 	next, leader, err := s.requests().Locate(ctx, next, epoch)
-	for size := int32(minStretch); err == nil; {
-		if !s.waitForTask(ctx, maxFetches) {
-			return
-		}
-		var f Fetched
-		from := next
-		f, next, err = s.requests().ReadStretch(ctx, leader, next, size, s.r.Memory)
-		f.memory = s.r.Memory.claim() // do not leave this to the next poll, which may not return for a long time
-		switch {
-		case errors.Is(err, ErrNoMemory):
-			err = nil
-			s.push(f) // next may have advanced past batches without records
+	if err != nil {
+		return err
+	}
+	memory := s.r.Memory.share() // so that it claims nothing of the fetch that the client is decoding
+	least := min(minStretch, most)
+	for size, refused := least, false; s.waitForTask(ctx, maxFetches); {
+		if refused && memory.exhausted() {
 			wait.Sleep(ctx, memoryPause)
 			continue
-		case err != nil:
-		case f.Unreadable != nil:
-			size = minStretch
-		case next == from || size == maxStretch:
-			s.push(f)
-			s.returnToClient(next)
-			return
-		default:
-			size = min(2*size, maxStretch)
 		}
+		f, after, err := s.requests().ReadStretch(ctx, leader, next, size, memory)
+		f.memory = memory.claim()
 		s.push(f)
+		refused = errors.Is(err, ErrNoMemory)
+		switch {
+		case refused:
+		case err != nil:
+			return err
+		case f.Unreadable != nil:
+			size = least
+		case after == next || enough(&f, size):
+			return nil
+		default:
+			size = min(2*size, most)
+		}
+		next = after
 	}
-	s.push(Fetched{Err: err})
+	return nil
 }
 
-// returnToClient gives the partition back to the client.
-func (s *Subscription) returnToClient(next int64) {
+// returnToClient gives the partition back to the client, unless the subscription has ended.
+func (s *Subscription) returnToClient() {
 	s.mu.Lock()
-	from := kgo.NewOffset().At(next).WithEpoch(s.epoch)
+	from := kgo.NewOffset().At(s.next).WithEpoch(s.epoch)
 	s.mu.Unlock()
 	s.resumeClient(from)
 }
@@ -142,12 +153,12 @@ func (s *Subscription) resumeClient(from kgo.Offset) {
 	})
 }
 
-// waitForTask waits until the task's queue holds fewer than n fetches. It returns false
-// if the partition is no longer read.
+// waitForTask waits until the task's queue holds fewer than n fetches. While memory is full, the queue must be empty,
+// as for the client. It returns false if the partition is no longer read.
 func (s *Subscription) waitForTask(ctx context.Context, n int) bool {
 	for {
 		s.mu.Lock()
-		closed, room := s.closed, len(s.queue) < n
+		closed, room := s.closed, len(s.queue) == 0 || len(s.queue) < n && !s.r.Memory.full()
 		s.mu.Unlock()
 		if closed || ctx.Err() != nil {
 			return false
@@ -182,14 +193,15 @@ func (r Requests) ReadStretch(
 		KeepControlRecords: true, Offset: next, IsolationLevel: kgo.ReadCommitted(),
 		Topic: r.At.Topic, Partition: r.At.Partition,
 	}
-	read, after := kgo.ProcessFetchPartition(opts, got, memory, nil)
-	f := Fetched{Records: read.Records}
+	decompressor := &refusalWatch{memory: memory}
+	read, after := kgo.ProcessFetchPartition(opts, got, decompressor, memory.addUncompressed)
+	f := Fetched{Records: read.Records, stable: got.LastStableOffset}
 	if after > next {
 		f.next, f.epoch = after, recordbatch.EpochBefore(got.RecordBatches, after)
 	}
-	stuck := after == next && len(got.RecordBatches) > 0 // fewer records than the header states
+	stuck := after == next && len(got.RecordBatches) > 0
 	switch {
-	case errors.Is(read.Err, ErrNoMemory):
+	case decompressor.refused:
 		return f, after, ErrNoMemory
 	case after == next && unreadable(read.Err), read.Err == nil && stuck:
 		b := firstBatch(got, next, from, reasonOf(read.Err))
@@ -218,7 +230,7 @@ func (r Requests) firstRefused(response []byte) (at int, reason error) {
 var (
 	errBatchTooLarge = fmt.Errorf("the record batch has more than %d MiB once decompressed, or its records take more than %d MiB of memory",
 		maxBatchInflated>>20, maxBatchMemory>>20)
-	errBatchCut      = errors.New("the record batch has fewer records than its header states")
+	errBatchBehind   = errors.New("the record batch ends before the offset that was requested")
 	errBatchFormat   = errors.New("the record batch has an unknown format")
 	errBatchReserved = errors.New("the record batch has unknown attributes")
 )
@@ -226,11 +238,11 @@ var (
 func reasonOf(err error) error {
 	switch {
 	case err == nil:
-		return errBatchCut
+		return errBatchBehind
 	case errors.Is(err, kgo.ErrMaxDecompress):
 		return errBatchTooLarge
 	}
-	return err
+	return cmp.Or(errors.Unwrap(err), err) // without the client's advice to call SetOffsets
 }
 
 // firstBatch describes the first batch of a response to a fetch at the offset next, which cannot be read.

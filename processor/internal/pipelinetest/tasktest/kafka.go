@@ -116,14 +116,21 @@ func (s *Site) Fence(topic string) {
 	p.Close()
 }
 
-// Stall writes a batch with fewer records than its header states, which a client requests again for good. Then it
-// gives a task the end offset for some seconds, from which the task should notice that no records arrive.
+// Stall writes a batch that the client's consumer does not get, as if it had forgotten the partition: its fetches come
+// back empty until a single request is sent. Then Stall gives a task the end offset for some seconds, from which the
+// task should notice that no records arrive.
 func (s *Site) Stall(topic string, ends chan<- health.EndOffset) {
 	s.Helper()
-	s.Kafka.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+	s.Kafka.ControlKey(kmsg.Fetch.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		if req.(*kmsg.FetchRequest).MaxWaitMillis == 0 {
+			s.Kafka.DropControl()
+			return nil, nil, false
+		}
+		s.Kafka.KeepControl()
 		time.Sleep(50 * time.Millisecond) // or fake time would stand still; kfake's SleepControl has a data race
-		return nil, nil, false
+		return req.ResponseKind(), nil, true
 	})
+	time.Sleep(time.Second) // until the fetches under way have ended
 	kafkatest.Poison{Claimed: 3}.Produce(s.T, s.Client, topic, 0)
 	for range 12 {
 		s.TellEnd(ends, topic)
