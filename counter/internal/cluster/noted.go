@@ -4,14 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"distributed-counter/internal/format/offsetmeta"
 )
 
 // AsNoted returns a copy with the times that processors have noted in PARTITION's offsets, since only processors need
 // these settings. The longest of each counts. One that no processor has noted stays as it is.
-func (c *Config) AsNoted(committed map[int32]kadm.OffsetResponse) *Config {
+func (c *Config) AsNoted(committed offsetmeta.Partitions) *Config {
 	noted := *c
 	for setting, value := range map[string]*time.Duration{
 		"COUNTER_PANE": &noted.Pane, "COUNTER_GRACE": &noted.Grace, "COUNTER_IDLE_AFTER": &noted.IdleAfter,
@@ -19,7 +17,7 @@ func (c *Config) AsNoted(committed map[int32]kadm.OffsetResponse) *Config {
 	} {
 		found := false
 		for _, offset := range committed {
-			if d, ok := offsetmeta.Parse(offset.Metadata).Duration(setting); ok && (!found || d > *value) {
+			if d, ok := offset.Duration(setting); ok && (!found || d > *value) {
 				*value, found = d, true
 			}
 		}

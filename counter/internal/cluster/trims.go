@@ -19,9 +19,8 @@ func AuditTrims(s settings.Settings) func(context.Context, *kadm.Client) map[aud
 		defer cancel()
 		offsets, _ := offsetmeta.Fetch(ctx, admin, s.Group) // without them, the audit goes by timestamps
 		trims := make(map[audit.Start]time.Time)
-		marked, _ := retention.Keeps(offsetmeta.Parse(offsets[s.Topics.Ingestion][0].Metadata).Retention, 0)
-		for p, offset := range offsets[s.Topics.Ingestion] {
-			noted := offsetmeta.Parse(offset.Metadata)
+		marked, _ := retention.Keeps(offsets[s.Topics.Ingestion][0].Retention, 0)
+		for p, noted := range offsets[s.Topics.Ingestion] {
 			keep, _ := noted.Duration(retention.Setting)
 			for _, n := range noted.Trim.Notes {
 				// No trim has used a younger note, and it would leave the audit little to cover.

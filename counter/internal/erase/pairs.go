@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -239,15 +238,15 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	}
 	offsets, err := offsetmeta.Fetch(ctx, c.Admin, t.Config.Group)
 	if err != nil {
-		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Config.Group, err)
+		return 0, err
 	}
-	noted := offsetmeta.Parse(offsets[topic][0].Metadata)
+	noted := offsets[topic][0]
 	keep, trims := noted.Duration(retention.Setting)
 	if !trims || noted.Refused {
 		return 0, fmt.Errorf("the processors do not delete old records of topic %s", topic)
 	}
 	schedule := retention.Schedule{Keep: max(keep, marked), FinalWithin: c.Noted(ctx).FinalWithin()}
-	gone, err := trimmedWithin(offsets[topic], schedule)
+	gone, err := trimmedWithin(topic, offsets[topic], schedule)
 	if err != nil {
 		return 0, err
 	}
@@ -257,14 +256,13 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 }
 
 // trimmedWithin returns the time within which VIEWER's tasks, which have the given offsets, delete a handled intent.
-func trimmedWithin(offsets map[int32]kadm.OffsetResponse, s retention.Schedule) (time.Duration, error) {
+func trimmedWithin(topic string, offsets offsetmeta.Partitions, s retention.Schedule) (time.Duration, error) {
 	within := s.IntentsGone()
 	for _, o := range offsets {
-		trim := offsetmeta.Parse(o.Metadata).Trim
-		if trim.Stall.Cause != "" {
-			return 0, fmt.Errorf(`old records of topic %s are overdue for deletion, and "counter status" says why`, o.Topic)
+		if o.Trim.Stall.Cause != "" {
+			return 0, fmt.Errorf(`old records of topic %s are overdue for deletion, and "counter status" says why`, topic)
 		}
-		if !trim.Active {
+		if !o.Trim.Active {
 			// The task makes no notes of progress. A successor may begin them just before the intent would have gone.
 			within = 2 * s.IntentsGone()
 		}

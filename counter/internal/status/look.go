@@ -155,7 +155,7 @@ type stage struct {
 	state              string // of the group; "Empty" if it has no members
 	members            int
 	unknown            bool // the group did not answer
-	committed          map[int32]kadm.OffsetResponse
+	committed          offsetmeta.Partitions
 }
 
 func (f observer) topics(ctx context.Context, s *sight) error {
@@ -260,8 +260,8 @@ func (f observer) group(ctx context.Context, stage *stage) ([]kadm.DescribedGrou
 		return nil, err
 	}
 	committed, err := offsetmeta.Fetch(ctx, f.Admin, stage.group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)
+	if err != nil {
+		return nil, err
 	}
 	stage.state, stage.members, stage.committed = group.State, len(group.Members), committed[stage.topic]
 	return group.Members, nil

@@ -28,7 +28,7 @@ func (s *sight) losses() (joined []stageLoss) {
 	var all []stageLoss
 	for i := range s.stages {
 		for _, offset := range s.stages[i].committed {
-			for _, l := range offsetmeta.Parse(offset.Metadata).Losses.Recent(s.At) {
+			for _, l := range offset.Losses.Recent(s.At) {
 				if all = append(all, stageLoss{Loss: l}); l.Cause != offsetmeta.PutBack {
 					all[len(all)-1].stage = &s.stages[i]
 				}

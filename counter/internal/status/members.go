@@ -17,7 +17,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/internal/format/joindata"
-	"distributed-counter/internal/format/offsetmeta"
 )
 
 // member adds a member of a consumer group to s.Processors. Each processor is a member of one
@@ -52,7 +51,7 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	for _, partition := range *leads {
 		// The process that works on a partition puts its admin address into the metadata
 		// of the partition's committed offset.
-		if noted := offsetmeta.Parse(stage.committed[partition].Metadata); !noted.Foreign && p.stated.Admin == "" {
+		if noted := stage.committed[partition]; !noted.Foreign && p.stated.Admin == "" {
 			p.addAdmin(noted.Admin)
 		}
 	}

@@ -16,7 +16,7 @@ func (s *sight) keyProblems(warn adder) {
 	short := make(map[int32]time.Duration)
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
-			if kept := offsetmeta.Parse(offset.Metadata).Keys; kept != nil {
+			if kept := offset.Keys; kept != nil {
 				short[p] = *kept
 			}
 		}
@@ -36,7 +36,7 @@ func (s *sight) waitProblems(add adder, laggard string) {
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
 			leader := s.leader(stage.name, p)
-			if waits := offsetmeta.Parse(offset.Metadata).Waits; waits > 0 && leader != "" && leader != laggard {
+			if waits := offset.Waits; waits > 0 && leader != "" && leader != laggard {
 				longest = max(longest, waits)
 				partitions++
 			}
@@ -65,7 +65,7 @@ func (s *sight) sameProblems(add adder) {
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
 			name := s.leader(stage.name, p)
-			for _, same := range offsetmeta.Parse(offset.Metadata).Same {
+			for _, same := range offset.Same {
 				setting, value := same.Name, same.Value
 				if setting == "COUNTER_IDLE_AFTER" || setting == "COUNTER_TRANSACTION_TIMEOUT" { // these may differ
 					continue

@@ -13,6 +13,7 @@ import (
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/likes"
@@ -34,8 +35,8 @@ func healthy() *sight {
 		watermarks: map[int32]time.Time{0: now.Add(-7 * time.Second), 1: now.Add(-7 * time.Second)},
 		published:  map[int32]time.Time{0: now.Add(-time.Minute), 1: now.Add(-time.Minute)},
 		stages: []stage{
-			{name: StagePartition, topic: topics.Ingestion, group: "g", state: "Stable", committed: map[int32]kadm.OffsetResponse{}},
-			{name: StageCount, topic: topics.Repartition, group: "g-count", state: "Stable", committed: map[int32]kadm.OffsetResponse{}},
+			{name: StagePartition, topic: topics.Ingestion, group: "g", state: "Stable", committed: offsetmeta.Partitions{}},
+			{name: StageCount, topic: topics.Repartition, group: "g-count", state: "Stable", committed: offsetmeta.Partitions{}},
 		},
 	}
 	for _, stage := range s.stages {
@@ -46,7 +47,7 @@ func healthy() *sight {
 			s.start[stage.topic][p] = kadm.ListedOffset{Offset: 100}
 			s.end[stage.topic][p] = kadm.ListedOffset{Offset: 200}
 			s.stable[stage.topic][p] = kadm.ListedOffset{Offset: 200}
-			stage.committed[p] = kadm.OffsetResponse{At: 200}
+			stage.committed[p] = offsetmeta.Committed{At: 200}
 		}
 		s.details[stage.topic] = detail
 	}
@@ -57,7 +58,7 @@ func healthy() *sight {
 // fleet has no problems.
 func TestProblems(t *testing.T) {
 	ingestion := likes.DefaultTopics().Ingestion
-	commit := func(s *sight, at int64) { s.stages[0].committed[1] = kadm.OffsetResponse{At: at} }
+	commit := func(s *sight, at int64) { s.stages[0].committed[1] = offsetmeta.Committed{At: at} }
 	late := func(s *sight) { s.published[1] = now.Add(-10 * time.Minute) }
 	for name, tc := range map[string]struct {
 		fault func(*sight)

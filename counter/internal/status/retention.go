@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/kafka/schema"
 )
@@ -35,7 +34,7 @@ func (s *sight) retentionProblems(add, warn adder) {
 
 // retentionsOf returns what a stage has noted of its input, or, for COUNT, of the topics of final counts.
 func (s *sight) retentionsOf(stage *stage) (all []schema.Retention) {
-	noted := offsetmeta.Parse(stage.committed[0].Metadata)
+	noted := stage.committed[0]
 	if stage.name == StageCount {
 		for i, topic := range s.cfg.Topics.Aggregations {
 			if i < len(noted.Bytes) {
@@ -51,7 +50,7 @@ func (s *sight) retentionsOf(stage *stage) (all []schema.Retention) {
 	}
 	// Only the processor that looks first sees that a change was undone.
 	for _, p := range slices.Sorted(maps.Keys(stage.committed)) {
-		r.Obstacle = cmp.Or(r.Obstacle, offsetmeta.Parse(stage.committed[p].Metadata).Obstacle)
+		r.Obstacle = cmp.Or(r.Obstacle, stage.committed[p].Obstacle)
 	}
 	return []schema.Retention{r}
 }

@@ -14,7 +14,7 @@ func (s *sight) trimProblems(add adder) {
 		stalls := make(map[offsetmeta.Hindrance][]int32)
 		since := s.now()
 		for _, p := range slices.Sorted(maps.Keys(stage.committed)) {
-			stall := offsetmeta.Parse(stage.committed[p].Metadata).Trim.Stall
+			stall := stage.committed[p].Trim.Stall
 			if stall.Cause == "" || s.leader(stage.name, p) == "" {
 				continue
 			}

@@ -10,7 +10,6 @@ import (
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
-	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/record"
 )
 
@@ -104,7 +103,7 @@ func (s *sight) lostEnd() *Problem {
 		seen := listed && end.Err == nil && s.readable(v.Config.Pairs, p).To >= end.Offset
 		handled := s.stages[len(s.stages)-1].committed[p]
 		if next, known := v.next(p); seen && (known || !s.partial) &&
-			handled.At > next && offsetmeta.Parse(handled.Metadata).Topic == v.IntentsID() {
+			handled.At > next && handled.Topic == v.IntentsID() {
 			return &Problem{
 				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Config.Pairs, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+

@@ -62,10 +62,10 @@ func FindInUse(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 		return nil, err
 	}
 	offsets, err := offsetmeta.Fetch(ctx, c.Admin, c.CountGroup())
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("fetch offsets of group %s: %w", c.CountGroup(), err)
+	if err != nil {
+		return nil, err
 	}
-	fleet := offsetmeta.Parse(offsets[c.Topics.Repartition][0].Metadata).Fleet
+	fleet := offsets[c.Topics.Repartition][0].Fleet
 	if topic := fleet[offsetmeta.Likes]; topic != "" && !slices.Contains(t.Names(), topic) {
 		return nil, fmt.Errorf("the processors keep viewers' likes in topic %s, which this command does not see: "+
 			"give it the processors' settings, and this user the permissions for viewers", topic)

@@ -168,12 +168,8 @@ type offsetNotes map[kclient.Partition]offsetmeta.Offset
 // grace returns the longest grace that PARTITION notes, or 0.
 func (n offsetNotes) grace() (longest time.Duration) {
 	for _, noted := range n {
-		for _, s := range noted.Same {
-			if s.Name == "COUNTER_GRACE" {
-				grace, _ := time.ParseDuration(s.Value) // a malformed note counts as none
-				longest = max(longest, grace)
-			}
-		}
+		grace, _ := noted.Duration("COUNTER_GRACE")
+		longest = max(longest, grace)
 	}
 	return longest
 }
@@ -223,23 +219,20 @@ func isHidden(err error) bool {
 // committed returns the offsets that a group has committed in a topic, or nil if it has none, and their metadata.
 func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (kclient.Offsets, offsetNotes, error) {
 	fetched, err := offsetmeta.Fetch(ctx, kafka, group)
-	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
-		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
-	}
-	if errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, nil, nil
-	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
+		return nil, nil, err
 	}
 	var all kclient.Offsets
 	metadata := make(offsetNotes)
 	for n, o := range fetched[topic] {
+		if o.Err != nil { // those of the group's other topics do not matter
+			return nil, nil, fmt.Errorf("fetch offsets of group %s: %w", group, o.Err)
+		}
 		if all == nil {
 			all = make(kclient.Offsets)
 		}
 		all[kclient.PartitionIn(topic, n)] = o.At
-		metadata[kclient.PartitionIn(topic, n)] = offsetmeta.Parse(o.Metadata)
+		metadata[kclient.PartitionIn(topic, n)] = o.Offset
 	}
 	return all, metadata, nil
 }

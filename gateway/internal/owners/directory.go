@@ -111,12 +111,12 @@ func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) (directory, err
 		return directory{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}
 	offsets, err := offsetmeta.Fetch(ctx, kafka, group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return directory{}, fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	if err != nil {
+		return directory{}, err
 	}
 	addresses := make([]string, len(topics[topic].Partitions))
 	for p := range addresses {
-		addresses[p] = offsetmeta.Parse(offsets[topic][int32(p)].Metadata).Read
+		addresses[p] = offsets[topic][int32(p)].Read
 	}
 	return directory{topic: pairs.ShortID(topics[topic].ID), addresses: addresses}, nil
 }

@@ -143,7 +143,7 @@ func (c *countRun) nextPart() {
 		c.task.Log.Info("the videos of the open panes do not fit into memory: counting them in several parts, while running counts wait", "remedy", health.RemedyMemory)
 	}
 	c.in.inParts = true
-	c.task.Progress.SetMemoryFull(true)
+	c.task.Progress.MemoryFull.Set(true)
 	c.env.Metrics.Parts.Inc()
 	c.in.replayTo = max(c.in.replayTo, c.in.folded)
 	c.in.batches.Close()
@@ -167,7 +167,7 @@ func (c *countRun) advance(first int64) {
 func (c *countRun) leaveParts() {
 	if c.in.inParts && !c.counter.Partial() && !c.in.replaying() {
 		c.in.inParts = false
-		c.task.Progress.SetMemoryFull(false)
+		c.task.Progress.MemoryFull.Set(false)
 	}
 }
 

@@ -49,14 +49,14 @@ func (c *countRun) reportProgress(end health.EndOffset) {
 		c.task.Progress.DoneUpTo(done, waits)
 	}
 	if f := c.counter.Frontier(); f != likes.Never {
-		c.task.Progress.Reached(c.env.Clock.ToOurs(f.Start(c.env.Pane)))
+		c.task.Progress.Watermark.Set(c.env.Clock.ToOurs(f.Start(c.env.Pane)))
 	}
 }
 
 // noteFinal notes which panes are published. Gateways cannot see that, since a pane without likes leaves no record.
 func (c *countRun) noteFinal() {
 	if p := c.counter.Position().Published; p != likes.Never {
-		c.task.Progress.NoteFinal(p.Start(c.env.Pane))
+		c.task.Progress.Final.Set(p.Start(c.env.Pane))
 	}
 }
 
@@ -82,9 +82,9 @@ func (c *countRun) noteTaken() {
 		c.fresh.unsent = nil // a higher setting would not help
 	}
 	c.fresh.unsent.sent(c.fresh.taken)
-	c.task.Progress.NoteWaiting(c.fresh.unsent.since())
+	c.task.Progress.Waiting.Set(c.fresh.unsent.since())
 	if c.txn.done == nil {
-		c.task.Progress.NoteSent(c.fresh.taken)
+		c.task.Progress.Sent.Set(new(c.fresh.taken))
 	}
 }
 

@@ -44,7 +44,7 @@ type countRun struct {
 func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
 	defer func() { c.in.batches.Close() }() // in a closure, because nextPart may replace the subscription
-	defer c.task.Progress.NoteWaiting(time.Time{})
+	defer c.task.Progress.Waiting.Set(time.Time{})
 	tick := time.NewTicker(c.env.LiveInterval)
 	defer tick.Stop()
 	due := time.NewTimer(0) // fires when running counts are ready
@@ -99,7 +99,7 @@ func (c *countRun) lead(ctx context.Context) error {
 				c.in.batches.Expect(time.Time{})
 			}
 			c.reportProgress(end)
-			c.task.Progress.NotePace(c.pace())
+			c.task.Progress.Pace.Set(c.pace())
 		}
 	}
 }
@@ -215,7 +215,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		result.Rest = c.env.Pacer.Rest(took)
 	}
 	c.traced.Committed()
-	c.task.Progress.NoteSent(c.fresh.taken)
+	c.task.Progress.Sent.Set(new(c.fresh.taken))
 	err = txn.apply(ctx)
 	c.schedule.Done(time.Now(), result)
 	c.task.Size.Adapt(ended, c.schedule.Overhead())

@@ -185,7 +185,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 		fresh:    freshness{runningSentAt: time.Now()},
 		traced:   task.TracedLikes{Tracer: t.Tracer},
 	}
-	t.Progress.NoteSent(0) // nothing says which running counts the predecessor has sent
+	t.Progress.Sent.Set(new(int64)) // nothing says which running counts the predecessor has sent
 	c.noteFinal()
 	t.Resume("counting", from.next)
 	c.subscribe(kgo.NewOffset().At(from.next).WithEpoch(from.epoch))

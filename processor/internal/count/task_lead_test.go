@@ -24,7 +24,7 @@ func TestSumsBecomeCounts(t *testing.T) {
 	withTask(t, func(s *site) {
 		stop := s.lead()
 		s.task.Progress.Interrupted(errors.New("an earlier attempt"))
-		s.Want("published at first", s.task.Progress.Final().IsZero(), true)
+		s.Want("published at first", s.task.Progress.Final.Get().IsZero(), true)
 		s.send(s.sums(0, "cat", "cat"), s.sums(-1, "cat"))
 		var unlike likes.Headers
 		s.Must(unlike.Add(likes.CountHeader, []byte("-1")))
@@ -59,7 +59,7 @@ func TestSumsBecomeCounts(t *testing.T) {
 		s.Want("look-ups are counted", s.Metric("likes_store_lookups_total") > 0, true)
 		s.Want("delay", math.Round(s.Metric("likes_final_count_delay_seconds")), 7)
 		s.Want("total in the changelog", s.logged("cat"), 2)
-		s.Want("published", s.task.Progress.Final(), s.at(1))
+		s.Want("published", s.task.Progress.Final.Get(), s.at(1))
 		s.WantError("after a publication", s.task.Progress.Failure(), "")
 		s.Want("errors in the log", s.Logged("level=ERROR"), 0)
 		s.Must(stop())
@@ -67,7 +67,7 @@ func TestSumsBecomeCounts(t *testing.T) {
 
 		s.newTask()
 		s.lead()
-		s.Want("published, for a successor", s.task.Progress.Final(), s.at(1))
+		s.Want("published, for a successor", s.task.Progress.Final.Get(), s.at(1))
 	})
 }
 
@@ -175,14 +175,14 @@ func TestCountingInPartsEnds(t *testing.T) {
 			s.Write(s.Topics.Repartition, s.sums(0, videos...))
 		}
 		s.Pass(5 * time.Second)
-		s.Want("memory is full", s.task.Progress.MemoryFull(), true)
+		s.Want("memory is full", s.task.Progress.MemoryFull.Get(), true)
 		next, _ := s.task.Progress.Position()
-		sent, _ := s.task.Progress.Sent()
+		sent := *s.task.Progress.Sent.Get()
 		s.Want("the task claims all batches", max(next, sent) == 6, false)
 		s.send(s.sums(1, "cat"))
 		s.Pass(20 * time.Second)
 		s.WantMetric("likes_final_counts_total", 600)
-		s.Want("memory is full", s.task.Progress.MemoryFull(), false)
+		s.Want("memory is full", s.task.Progress.MemoryFull.Get(), false)
 		s.Want("videos with running counts", len(s.running()), 601)
 		s.WantOffset(s.task.Task, 7)
 		s.wantSent(7)
@@ -272,7 +272,7 @@ func TestFreshnessFollowsTheOldestUnsentCount(t *testing.T) {
 	withTask(t, func(s *site) {
 		c := s.steps()
 		turn := func(limit int) {
-			before, _ := s.task.Progress.Sent()
+			before := *s.task.Progress.Sent.Get()
 			s.Must(c.sendRunning(s.Context(), limit))
 			c.noteTaken()
 			s.wantSent(before) // not before the commit

@@ -212,7 +212,7 @@ func (s *site) wantStoreAtEnd() {
 
 func (s *site) wantSent(want int64) {
 	s.Helper()
-	if got, known := s.task.Progress.Sent(); got != want || !known {
-		s.Errorf("running counts include the batches before %d (known: %v), want %d", got, known, want)
+	if got := *s.task.Progress.Sent.Get(); got != want {
+		s.Errorf("running counts include the batches before %d, want %d", got, want)
 	}
 }

@@ -185,18 +185,18 @@ func (m *TaskMetrics) Observe(stage, topic string, partition int32, progress *Pr
 	if stable, ok := OffsetOf(l.Stable, topic, partition); ok && known {
 		m.unstable.WithLabelValues(stage, p).Set(float64(max(end-stable, 0)))
 	}
-	if kept, short := progress.KeyWindow(); short {
+	if kept := progress.Keys.Get(); kept != nil {
 		m.keys.WithLabelValues(stage, p).Set(kept.Seconds())
 	} else {
 		m.keys.DeleteLabelValues(stage, p)
 	}
 	m.waited.WithLabelValues(stage, p).Set(progress.Waited().Seconds())
-	m.setPace(stage, p, progress.Pace())
+	m.setPace(stage, p, progress.Pace.Get())
 	records, rest := progress.remaining()
 	m.restoring.WithLabelValues(stage, p).Set(float64(records))
 	m.estimate.WithLabelValues(stage, p).Set(rest.Seconds())
-	if age, ok := progress.watermarkAge(); ok {
-		m.age.WithLabelValues(stage, p).Set(age.Seconds())
+	if watermark := progress.Watermark.Get(); !watermark.IsZero() {
+		m.age.WithLabelValues(stage, p).Set(time.Since(watermark).Seconds())
 	}
 }
 

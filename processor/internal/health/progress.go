@@ -34,9 +34,10 @@ const (
 // Progress records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
 // concurrent use.
 type Progress struct {
-	mu sync.Mutex // guards the other fields
 	notes
-	next offset // of the stage's topic, to commit (in PARTITION) or to fold (in COUNT)
+
+	mu   sync.Mutex // guards the fields below
+	next offset     // of the stage's topic, to commit (in PARTITION) or to fold (in COUNT)
 
 	// done is an instant: the task has finished all work that was due by then. In PARTITION,
 	// all likes that the topic had at that instant are summed and committed. In COUNT,
@@ -174,7 +175,8 @@ func (d *Progress) Interrupted(reason error) bool {
 	defer d.mu.Unlock()
 	fresh := d.record != noResult
 	d.failures++
-	d.failed, d.record, d.memoryFull = reason, noResult, false
+	d.failed, d.record = reason, noResult
+	d.MemoryFull.Set(false)
 	d.restoredAt, d.restoring = time.Time{}, restoring{}
 	return fresh
 }

@@ -35,22 +35,17 @@ func (m *member) offsets() map[int32]int64 {
 
 // taskNotes returns the notes of a task that can change while its offset does not.
 func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
-	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind(), Final: t.Progress.Final()}
-	noted.Trim = t.Trim()
+	p := &t.Progress
+	noted := offsetmeta.Offset{
+		Losses: t.Losses.All(), Behind: t.Losses.Behind(), Trim: t.Trim(), Obstacle: t.TopicSet.Obstacle(m.info.Topic),
+		Final: p.Final.Get(), Sent: p.Sent.Get(), Keys: p.Keys.Get(), Hold: p.Hold.Get(), Crowded: p.Crowded.Get(),
+	}
 	if t.Partition == 0 {
 		noted.Bytes = t.TopicSet.SizeLimits(m.info.Topic)
 		noted.Retention = retention.Of(t.TopicSet.Configs(), m.info.Topic)
 		noted.Refused = m.info.Trims && t.TopicSet.Refused(m.info.Topic)
 	}
-	if kept, short := t.Progress.KeyWindow(); short {
-		noted.Keys = &kept
-	}
-	noted.Obstacle = t.TopicSet.Obstacle(m.info.Topic)
-	noted.Hold, noted.Crowded = t.Progress.Hold()
-	if sent, ok := t.Progress.Sent(); ok {
-		noted.Sent = &sent
-	}
-	if waited := t.Progress.Waited(); waited >= offsetmeta.LongWait {
+	if waited := p.Waited(); waited >= offsetmeta.LongWait {
 		noted.Waits = waited.Truncate(time.Second)
 	}
 	return noted

@@ -121,7 +121,7 @@ func (m *member) holdUpOf(t *task.Task) health.HoldUp {
 	if err := t.Progress.Failure(); err != nil {
 		return m.env.Throttle.CauseOf(err)
 	}
-	if t.Progress.MemoryFull() {
+	if t.Progress.MemoryFull.Get() {
 		return health.HoldUp{Cause: health.CauseMemory, Text: "the videos of the open windows are counted in several parts: " + health.RemedyMemory}
 	}
 	if h, ok := m.env.Throttle.HoldUp(); ok {

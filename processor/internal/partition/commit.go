@@ -93,7 +93,7 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 	r.traced.Committed()
 	r.Progress.Advance(r.written.next)
 	r.Progress.NoteResult()
-	r.Progress.Reached(r.Clock.ToOurs(r.txn.watermark))
+	r.Progress.Watermark.Set(r.Clock.ToOurs(r.txn.watermark))
 	if !r.txn.upTo.IsZero() {
 		r.Progress.DoneUpTo(r.txn.upTo, nil)
 	}

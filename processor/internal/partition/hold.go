@@ -10,7 +10,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
@@ -49,11 +48,11 @@ func (r *partitionRun) beginHold(ctx context.Context) {
 	pos := r.combiner.Position()
 	if !r.mayHold(pos) {
 		r.HeldBefore.Store(nil)
-		r.Progress.NoteHold(nil)
+		r.Progress.Hold.Set(nil)
 		return
 	}
 	waited := r.waitedBefore(ctx)
-	r.Progress.NoteHold(&waited)
+	r.Progress.Hold.Set(&waited)
 	open, overdue := r.overdue(pos)
 	ctx, cancel := context.WithCancel(ctx)
 	looks := make(chan look)
@@ -70,14 +69,13 @@ func (r *partitionRun) beginHold(ctx context.Context) {
 // restarts could stop the final counts for good.
 func (r *partitionRun) waitedBefore(ctx context.Context) time.Duration {
 	_ = task.Recall(ctx, r.Task) // without an answer, the hold only has more patience
-	own, _ := r.Progress.Hold()
-	return *cmp.Or(own, r.HeldBefore.Swap(nil), new(time.Duration))
+	return *cmp.Or(r.Progress.Hold.Get(), r.HeldBefore.Swap(nil), new(time.Duration))
 }
 
 // endHold releases the watermark for good.
 func (r *partitionRun) endHold() {
 	r.leaveHold()
-	r.Progress.NoteHold(nil)
+	r.Progress.Hold.Set(nil)
 }
 
 // leaveHold stops the work of a hold, if there is one. Its note stays for the next attempt.
@@ -110,7 +108,7 @@ func (r *partitionRun) followViewer() {
 	now := time.Now()
 	if r.stage.Held > 0 && r.combiner.HeldBytes() > r.stage.Held/max(r.TopicSet.Summed(), 1) {
 		r.stage.crowdedAt.Store(now.Unix())
-		r.Progress.NoteCrowded(now)
+		r.Progress.Crowded.Set(now)
 	}
 	watermark := r.hold.advance(now, r.combiner.Next())
 	switch {
@@ -123,7 +121,7 @@ func (r *partitionRun) followViewer() {
 		r.warnOfLateViewers("VIEWER takes too long", "run counter status, which says what holds VIEWER up")
 	default:
 		r.combiner.Hold(watermark)
-		r.Progress.NoteHold(new(now.Sub(r.hold.movedAt).Truncate(time.Second)))
+		r.Progress.Hold.Set(new(now.Sub(r.hold.movedAt).Truncate(time.Second)))
 		return
 	}
 	r.endHold()
@@ -180,34 +178,29 @@ func (t *partitionTask) lookAtViewer(ctx context.Context) (l look, err error) {
 	if err = errors.Join(err, ends.Error()); err != nil {
 		return look{}, fmt.Errorf("list offsets of %s: %w", viewers.Intents, err)
 	}
-	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, viewers.Group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return look{}, fmt.Errorf("fetch offsets of group %s: %w", viewers.Group, err)
+	offsets, err := t.GroupOffsets(ctx, viewers.Group, viewers.Intents)
+	if err != nil {
+		return look{}, err
 	}
 	l.ends = make([]int64, len(ends[viewers.Intents]))
 	l.handled = make([]intentsAt, len(l.ends))
 	for p := range l.ends {
 		l.ends[p] = ends[viewers.Intents][int32(p)].Offset
-		o := offsets[viewers.Intents][int32(p)]
-		if noted := offsetmeta.Parse(o.Metadata); noted.Topic == fmt.Sprintf("%x", t.TopicID(viewers.Intents)) {
-			l.handled[p] = intentsAt{next: o.At, reached: noted.Behind}
-		}
+		o := offsets[int32(p)]
+		l.handled[p] = intentsAt{next: o.At, reached: o.Behind}
 	}
 	l.ownEnd, err = t.Offset(ctx, fetch.AtEnd, t.Topics.Ingestion)
 	return l, err
 }
 
 func (t *partitionTask) learnOfCrowding(ctx context.Context) error {
-	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, t.Group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return fmt.Errorf("fetch offsets of group %s: %w", t.Group, err)
-	}
-	for _, o := range offsets[t.Topics.Ingestion] {
-		if at := offsetmeta.Parse(o.Metadata).Crowded.Unix(); at > t.stage.crowdedAt.Load() {
+	offsets, err := t.GroupOffsets(ctx, t.Group, t.Topics.Ingestion)
+	for _, o := range offsets {
+		if at := o.Crowded.Unix(); at > t.stage.crowdedAt.Load() {
 			t.stage.crowdedAt.Store(at)
 		}
 	}
-	return nil
+	return err
 }
 
 // clickedSince reports whether any intent before the given ends is as new as a time.

@@ -124,9 +124,9 @@ func (r *partitionRun) learnEnd(end health.EndOffset) {
 	r.advanceWatermark()
 	if r.txn.done == nil && !r.due() && !r.in.caughtUpTo.IsZero() {
 		r.Progress.DoneUpTo(r.in.caughtUpTo, nil)
-		r.Progress.Reached(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
+		r.Progress.Watermark.Set(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
 	}
-	r.Progress.NotePace(r.pace())
+	r.Progress.Pace.Set(r.pace())
 	if at := r.in.caughtUpAt.Time; !at.IsZero() && len(r.in.remaining) == 0 {
 		r.in.sub.Expect(at)
 	}

@@ -142,11 +142,11 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 // reportKeyWindow shows for how long keys are remembered, and logs when that time becomes too short.
 func (r *partitionRun) reportKeyWindow() {
 	kept, keys := r.combiner.KeyWindow(), &r.stage.Keys
-	short := kept < keys.Window
-	r.Progress.NoteKeyWindow(kept, short)
-	if !short {
+	if kept >= keys.Window {
+		r.Progress.Keys.Set(nil)
 		return
 	}
+	r.Progress.Keys.Set(new(kept))
 	// Near the limit, the window is short now and then. That is one problem, and gets one line.
 	if time.Since(r.shortAt) > keys.Window {
 		r.Log.Warn("the oldest idempotency keys are forgotten early: a like that is sent again late counts twice",

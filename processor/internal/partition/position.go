@@ -184,10 +184,10 @@ func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	defer cancel()
 	committed, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, t.Group)
 	if err != nil {
-		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Group, err)
+		return 0, err
 	}
-	o, ok := committed.Lookup(topic, t.Partition)
-	if !ok || o.Err != nil || o.At <= start || !offsetmeta.Parse(o.Metadata).Foreign {
+	o := committed[topic][t.Partition]
+	if !o.Foreign || o.Err != nil || o.At <= start {
 		return start, nil
 	}
 	if o.At > end {

@@ -6,8 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
@@ -23,7 +21,7 @@ type Losses struct {
 	mu       sync.Mutex
 	all      offsetmeta.Losses
 	recalled bool
-	before   kadm.Offset // the predecessor's; zero if it has left none in the present topic
+	before   offsetmeta.Committed // the predecessor's; zero if it has left none in the present topic
 	reached  time.Time
 }
 
@@ -43,9 +41,8 @@ func (l *Losses) Reached(at time.Time) {
 
 // ReachedBefore returns a time that the predecessor had reached, given when it wrote its last position.
 func (l *Losses) ReachedBefore(written time.Time) time.Time {
-	before, _ := l.predecessor()
-	if at := offsetmeta.Parse(before.Metadata).Behind; !at.IsZero() {
-		return at
+	if before, _ := l.predecessor(); !before.Behind.IsZero() {
+		return before.Behind
 	}
 	return written.Add(-behindAfter)
 }
@@ -53,7 +50,7 @@ func (l *Losses) ReachedBefore(written time.Time) time.Time {
 // Inherited reports whether the predecessor has left an offset in the group.
 func (l *Losses) Inherited() bool {
 	before, _ := l.predecessor()
-	return before.Metadata != ""
+	return before.Topic != ""
 }
 
 // Behind returns the time that a task in a backlog has reached. It is zero for any other task.
@@ -66,7 +63,7 @@ func (l *Losses) Behind() time.Time {
 	return l.reached
 }
 
-func (l *Losses) predecessor() (_ kadm.Offset, recalled bool) {
+func (l *Losses) predecessor() (_ offsetmeta.Committed, recalled bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.before, l.recalled
@@ -80,17 +77,16 @@ func Recall(ctx context.Context, tasks ...*Task) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	topic := tasks[0].info.Topic
-	offsets, err := tasks[0].offsetsOf(ctx, tasks[0].info.ConsumerGroup)
+	offsets, err := tasks[0].GroupOffsets(ctx, tasks[0].info.ConsumerGroup, tasks[0].info.Topic)
 	if err != nil {
 		return err
 	}
 	for _, t := range tasks {
 		l := &t.Losses
-		noted, found := t.notedIn(offsets, topic, t.Partition)
+		noted, found := offsets[t.Partition]
 		l.mu.Lock()
 		if !l.recalled && found {
-			l.before = offsets[topic][t.Partition].Offset
+			l.before = noted
 			l.all = noted.Losses.With(l.all...)
 			t.trimmer.plan(func(p *trim.Planner) { p.Inherit(noted.Trim) })
 			t.HeldBefore.Store(noted.Hold)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/format/offsetmeta"
@@ -41,13 +40,13 @@ func (t *Task) trimFacts(ctx context.Context) (f trim.Facts, start, end int64, e
 // finalUntil returns the instant before which all partitions of COUNT have published their panes, or zero if one of
 // them has not noted that.
 func (t *Task) finalUntil(ctx context.Context) (until time.Time, err error) {
-	offsets, err := t.offsetsOf(ctx, schema.CountGroup(t.Group))
+	offsets, err := t.GroupOffsets(ctx, schema.CountGroup(t.Group), t.Topics.Repartition)
 	if err != nil {
 		return time.Time{}, err
 	}
 	for p := range int32(t.RepartitionPartitions) {
-		if noted, _ := t.notedIn(offsets, t.Topics.Repartition, p); p == 0 || noted.Final.Before(until) {
-			until = noted.Final
+		if final := offsets[p].Final; p == 0 || final.Before(until) {
+			until = final
 		}
 	}
 	return until, nil
@@ -56,7 +55,7 @@ func (t *Task) finalUntil(ctx context.Context) (until time.Time, err error) {
 // viewersTrims returns what the tasks of VIEWER state about their trims.
 func (t *Task) viewersTrims(ctx context.Context) ([]offsetmeta.Trim, error) {
 	group, topic := t.TopicSet.Viewers.Group, t.TopicSet.Viewers.Intents
-	offsets, err := t.offsetsOf(ctx, group)
+	offsets, err := t.GroupOffsets(ctx, group, topic)
 	if errors.Is(err, kerr.GroupAuthorizationFailed) {
 		return nil, nil // so VIEWER cannot run
 	}
@@ -72,7 +71,7 @@ func (t *Task) viewersTrims(ctx context.Context) ([]offsetmeta.Trim, error) {
 	}
 	var all []offsetmeta.Trim
 	for p := range listed[topic].Partitions {
-		noted, found := t.notedIn(offsets, topic, p)
+		noted, found := offsets[p]
 		// Without an offset, the task may be about to read its intents again, as after a loss of the pairs.
 		noted.Trim.Active = noted.Trim.Active || !found
 		all = append(all, noted.Trim)
@@ -80,20 +79,8 @@ func (t *Task) viewersTrims(ctx context.Context) ([]offsetmeta.Trim, error) {
 	return all, nil
 }
 
-// offsetsOf returns the offsets of a group. One that does not exist has none.
-func (e *Env) offsetsOf(ctx context.Context, group string) (kadm.OffsetResponses, error) {
+// GroupOffsets returns the offsets that the processors of a group have committed in the present topic of a name.
+func (e *Env) GroupOffsets(ctx context.Context, group, topic string) (offsetmeta.Partitions, error) {
 	offsets, err := offsetmeta.Fetch(ctx, e.Kafka.Admin, group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
-	}
-	return offsets, nil
-}
-
-// notedIn returns the notes of a partition, unless they are missing, or are about an earlier topic of that name.
-func (e *Env) notedIn(offsets kadm.OffsetResponses, topic string, partition int32) (_ offsetmeta.Offset, found bool) {
-	noted := offsetmeta.Parse(offsets[topic][partition].Metadata)
-	if noted.Topic != fmt.Sprintf("%x", e.TopicID(topic)) {
-		return offsetmeta.Offset{}, false
-	}
-	return noted, true
+	return offsets[topic].Of(e.TopicID(topic)), err
 }

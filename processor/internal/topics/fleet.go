@@ -2,9 +2,9 @@ package topics
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -53,20 +53,19 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 // checkGroup compares the names with those in the offsets of a group.
 func (t *Set) checkGroup(ctx context.Context, group string) error {
 	offsets, err := offsetmeta.Fetch(ctx, t.Admin, group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) && !errors.Is(err, kerr.GroupAuthorizationFailed) {
-		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	if err != nil && !errors.Is(err, kerr.GroupAuthorizationFailed) {
+		return err
 	}
-	for _, o := range offsets.Sorted() {
-		noted := offsetmeta.Parse(o.Metadata)
-		other := noted.Fleet
+	for _, topic := range slices.Sorted(maps.Keys(offsets)) {
+		other := offsets[topic][0].Fleet
 		if other == t.Fleet || !other.Shares(t.Fleet) {
 			continue
 		}
 		positions := likes.Topics{Ingestion: other[offsetmeta.Ingestion]}.WithInternal().Positions
-		listed, err := t.Admin.ListTopics(ctx, o.Topic, positions)
+		listed, err := t.Admin.ListTopics(ctx, topic, positions)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			err = t.compare(group, other, true)
-		} else if id := listed[o.Topic].ID; err == nil && noted.Topic == hex.EncodeToString(id[:]) {
+		} else if _, current := offsets[topic].Of(listed[topic].ID)[0]; err == nil && current {
 			err = t.compare(group, other, listed.Has(positions)) // otherwise the offset is a copy, or a leftover
 		}
 		if err != nil {

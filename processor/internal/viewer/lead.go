@@ -180,7 +180,7 @@ func (r *leader) tick(ctx context.Context, end health.EndOffset) error {
 		r.sub.Expect(r.goal.Time)
 	}
 	r.noteProgress()
-	r.Progress.NotePace(r.pace())
+	r.Progress.Pace.Set(r.pace())
 	r.head.Current = time.Now().UnixMilli()
 	if err := r.CheckHold(); err != nil {
 		return err

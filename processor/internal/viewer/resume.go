@@ -2,13 +2,11 @@ package viewer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -273,12 +271,10 @@ func (t *viewerTask) checkNothingLost(ctx context.Context, pos *pairs.Position, 
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, pos.Group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return fmt.Errorf("fetch offsets of group %s: %w", pos.Group, err)
+	if err != nil {
+		return err
 	}
-	o, _ := offsets.Lookup(t.intents, t.Partition)
-	noted := offsetmeta.Parse(o.Metadata)
-	if o.At <= pos.Next || noted.Foreign || noted.Topic != pos.Topic {
+	if o := offsets[t.intents][t.Partition]; o.At <= pos.Next || o.Foreign || o.Topic != pos.Topic {
 		return nil
 	}
 	if whole, err := t.hasAllIntents(ctx, pos.Owners); err != nil || whole && replay.Next > 0 {
