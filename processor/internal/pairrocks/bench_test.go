@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/linxGnu/grocksdb"
 
@@ -120,7 +121,7 @@ func benchVideo() string {
 }
 
 func uuidOf(high, low uint64) string {
-	return unpackUUID(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, 16), high), low))
+	return uuid.UUID(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, 16), high), low)).String()
 }
 
 // bulkLoad gives each viewer n pairs of the past year, in tables that it writes itself.

@@ -4,8 +4,8 @@ package pairrocks
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"fmt"
+	"uuid"
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/pairstore"
@@ -35,25 +35,26 @@ const (
 var errLayout = fmt.Errorf("malformed record in the store of pairs: %w", state.ErrDamaged)
 
 func appendID(b []byte, id string) []byte {
-	if uuid, ok := packUUID(id); ok {
-		return append(append(b, uuidTag), uuid[:]...)
+	if u, ok := packUUID(id); ok {
+		return append(append(b, uuidTag), u[:]...)
 	}
 	return append(binary.AppendUvarint(b, uint64(len(id))+textTag), id...)
 }
 
-// packUUID accepts only the text that [unpackUUID] writes, so that two ids never share a key.
-func packUUID(id string) (uuid [16]byte, ok bool) {
+// packUUID accepts only the text that [uuid.UUID.String] writes, so that two ids never share a key.
+// [uuid.Parse] accepts more, and with a check of the text takes three times as long, for each id of each like.
+func packUUID(id string) (u uuid.UUID, ok bool) {
 	if len(id) != 36 || id[8] != '-' || id[13] != '-' || id[18] != '-' || id[23] != '-' {
-		return uuid, false
+		return u, false
 	}
 	for i, at := range [16]int{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34} {
 		high, low := digits[id[at]], digits[id[at+1]]
 		if high == 0 || low == 0 {
-			return uuid, false
+			return u, false
 		}
-		uuid[i] = (high-1)<<4 | (low - 1)
+		u[i] = (high-1)<<4 | (low - 1)
 	}
-	return uuid, true
+	return u, true
 }
 
 // digits has the value plus 1 of each lower-case hexadecimal digit.
@@ -63,14 +64,6 @@ var digits = func() (values [256]byte) {
 	}
 	return values
 }()
-
-func unpackUUID(uuid []byte) string {
-	text := hex.AppendEncode(make([]byte, 0, 36), uuid[:4])
-	for _, part := range [][]byte{uuid[4:6], uuid[6:8], uuid[8:10], uuid[10:]} {
-		text = hex.AppendEncode(append(text, '-'), part)
-	}
-	return string(text)
-}
 
 // idLength returns the length of the id with which a key begins, or 0 if there is none.
 func idLength(key []byte) int {
@@ -89,7 +82,7 @@ func idLength(key []byte) int {
 func parseID(id []byte) string {
 	tag, n := binary.Uvarint(id)
 	if tag == uuidTag {
-		return unpackUUID(id[n:])
+		return uuid.UUID(id[n:]).String()
 	}
 	return string(id[n:])
 }

@@ -43,11 +43,11 @@ func files(t testing.TB, f *folder, pattern string) []string {
 func TestLayout1(t *testing.T) {
 	head := pairstore.Head{Topic: [16]byte{1, 15: 2}, Next: 300, Epoch: -1, Current: 1_800_000_000_000, Position: []byte("{}")}
 	rows := []pairs.Row{
-		{Viewer: uuid, Exists: true, At: 1_800_000_000_000, Pairs: 2, Used: 100},
-		{Viewer: uuid, Video: other, Exists: true, At: 1_800_000_000_001},
-		{Viewer: uuid, Video: "cat", Exists: true, At: -1},
+		{Viewer: someUUID, Exists: true, At: 1_800_000_000_000, Pairs: 2, Used: 100},
+		{Viewer: someUUID, Video: other, Exists: true, At: 1_800_000_000_001},
+		{Viewer: someUUID, Video: "cat", Exists: true, At: -1},
 		{Viewer: "zoë", Exists: true, Pairs: 1},
-		{Viewer: "zoë", Video: strings.ToUpper(uuid), Exists: true, At: 64},
+		{Viewer: "zoë", Video: strings.ToUpper(someUUID), Exists: true, At: 64},
 	}
 	recorded, err := os.ReadFile("testdata/layout-1.txt")
 	must(t, err)

@@ -49,15 +49,15 @@ func eachKind(t *testing.T, test func(*testing.T, pairstore.Stores)) {
 }
 
 const (
-	uuid  = "0a1b2c3d-4e5f-6071-8293-a4b5c6d7e8f9"
-	other = "ffffffff-ffff-ffff-ffff-ffffffffffff"
+	someUUID = "0a1b2c3d-4e5f-6071-8293-a4b5c6d7e8f9"
+	other    = "ffffffff-ffff-ffff-ffff-ffffffffffff"
 )
 
 // ids are easily mistaken for each other.
 var ids = []string{
 	"a", "ab", "b", "é", strings.Repeat("x", 64), strings.Repeat("x", 200), "0123456789abcdef",
 	strings.Repeat("x", 254), strings.Repeat("x", 255),
-	uuid, other, strings.ToUpper(uuid), uuid[:35], uuid + "0", uuid[:35] + "g", strings.Replace(uuid, "-", "_", 1),
+	someUUID, other, strings.ToUpper(someUUID), someUUID[:35], someUUID + "0", someUUID[:35] + "g", strings.Replace(someUUID, "-", "_", 1),
 	"\x0a\x1b\x2c\x3d\x4e\x5f\x60\x71\x82\x93\xa4\xb5\xc6\xd7\xe8\xf9",
 }
 
