@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/chainends"
 	"distributed-counter/processor/window"
@@ -261,20 +262,23 @@ func (r *Resizer) ingestion(
 	behind := make([][]byte, len(positions))
 	all := make([]window.IngestionPosition, len(positions))
 	known := make([]bool, len(positions))
+	source := books.Source{Brokers: r.cfg.Brokers, Kafka: r.cfg.Kafka, List: r.list}
+	readable := func(value []byte) bool {
+		_, err := window.ParseIngestionPosition(value)
+		return err == nil
+	}
 	err := each(ctx, len(positions), func(ctx context.Context, p int) error {
-		var after kgo.Record // the newest request to resume, or record of lags
-		last, err := reader.Last(ctx, r.cfg.Kafka, r.cfg.Brokers, positions[p], func(rec *kgo.Record) bool {
-			if string(rec.Key) == window.ResumeKey && rec.Offset > after.Offset {
-				after = kgo.Record{Offset: rec.Offset, Value: slices.Clone(rec.Value)}
-			}
-			pos, err := window.ParseIngestionPosition(rec.Value)
-			if string(rec.Key) != window.PositionKey || err != nil {
-				return false
-			}
-			all[p], known[p] = pos, true
-			return true
-		})
-		if last != nil && after.Offset > last.Offset {
+		last, err := source.LastPosition(ctx, positions[p], readable)
+		if last == nil || err != nil {
+			return err
+		}
+		all[p], _ = window.ParseIngestionPosition(last.Value) // it is readable
+		known[p] = true
+		rest := positions[p]
+		rest.From = min(last.Offset+1, rest.To)
+		// A request to resume, or a record of lags, may follow.
+		after, err := source.Last(ctx, rest, func(rec *kgo.Record) bool { return string(rec.Key) == window.ResumeKey })
+		if after != nil {
 			behind[p] = after.Value
 			all[p].Resuming = all[p].Resuming || len(after.Value) == 0
 		}
