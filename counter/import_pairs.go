@@ -92,26 +92,27 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	if err != nil {
 		return err
 	}
-	keepTotals, earlier := flags.pairs.keepTotals, imports.FindEarlier(state, file)
+	repeated, err := imports.ImportedEarlier(state, file)
+	if err != nil {
+		return err
+	}
+	keepTotals := flags.pairs.keepTotals
 	id := imports.PairsID(file, keepTotals)
 	result := imported{ID: id.String(), Videos: file.Videos, Pairs: &file.Pairs, Sum: new(big.Int)}
 	if !keepTotals {
 		result.Sum.SetInt64(file.Pairs)
 	}
 	switch {
-	case earlier != nil && earlier.Finished:
+	case repeated:
 		return c.printImport(result, "repeated", "these pairs were imported before, so nothing was changed")
 	case file.Pairs == 0:
 		return c.printImport(result, "imported", "the file has no pairs, so nothing was changed")
 	}
-	plan := describePairs(file, keepTotals, earlier != nil)
-	if earlier == nil {
-		notes, err := imports.CheckPairs(ctx, t, file, flags.answers())
-		if err != nil {
-			return err
-		}
-		plan = strings.Join(append([]string{plan}, notes...), "\n")
+	notes, err := imports.CheckPairs(ctx, t, file, flags.answers())
+	if err != nil {
+		return err
 	}
+	plan := strings.Join(append([]string{describePairs(file, keepTotals)}, notes...), "\n")
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
@@ -121,12 +122,7 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 		return err
 	}
 	show, end := c.progressOrLines("sent", "pairs")
-	progress, added := func(done int64) { show(done, file.Pairs) }, file.Pairs
-	if earlier != nil {
-		err = earlier.Finish(ctx, t, file, progress)
-	} else {
-		added, err = imports.Pairs(ctx, t.Cluster, keepTotals, file.Each, progress)
-	}
+	added, err := imports.Pairs(ctx, t.Cluster, keepTotals, file.Each, func(done int64) { show(done, file.Pairs) })
 	if end(); err != nil {
 		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
 	}
@@ -142,11 +138,9 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	return c.printImport(result, "imported", line+rest)
 }
 
-func describePairs(f *pairfile.File, keepTotals, begun bool) string {
+func describePairs(f *pairfile.File, keepTotals bool) string {
 	effect := "Each new one adds a like to its video's total. No history changes."
 	switch {
-	case begun:
-		effect = "An earlier release has begun this import. Only the rest is added."
 	case keepTotals:
 		effect = "The totals must include their likes already: none is added."
 	case f.Windowed > 0:

@@ -223,40 +223,42 @@ func TestFirstRepairChangesNoTotal(t *testing.T) {
 // An import of pairs that sends its totals first was killed after a part of them.
 func TestImportOfEarlierRelease(t *testing.T) {
 	race.SkipSlow(t)
-	for _, abandon := range []bool{false, true} {
-		inPairSite(t, func(s *pairSite) {
-			defer s.beginAsEarlierRelease()()
-			file, err := pairfile.Read(s.Context(), "-", strings.NewReader("viewer,video\nu0,cat\nu1,cat\nu0,dog\n"), pairfile.Options{})
+	inPairSite(t, func(s *pairSite) {
+		defer s.beginAsEarlierRelease()()
+		file, err := pairfile.Read(s.Context(), "-", strings.NewReader("viewer,video\nu0,cat\nu1,cat\nu0,dog\n"), pairfile.Options{})
+		s.Must(err)
+		defer file.Close()
+		id := [16]byte(file.Digest[:])
+		id[15] = 0
+		for p := range int32(2) {
+			s.Produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: id}}.AppendValue(nil)})
+		}
+		p := likes.Partition([]byte("cat"), 3)
+		part := window.Parcel{Import: id, Partitions: 3, Partition: p, Through: "cat", Totals: []window.ImportedTotal{{ID: "cat", Total: 2}}}
+		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Repartition, Partition: int32(p), Key: []byte(window.ParcelKey), Value: part.Append(nil)})
+		s.click(pairs.Like, "cat", 1, 2)
+		topics := s.topics()
+		s.Must(s.fleet.RecordShares(s.Context()))
+		imported := func() (bool, error) {
+			state, err := topics.State(s.Context())
 			s.Must(err)
-			defer file.Close()
-			id := [16]byte(file.Digest[:])
-			id[15] = 0
-			for p := range int32(2) {
-				s.Produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: id}}.AppendValue(nil)})
-			}
-			p := likes.Partition([]byte("cat"), 3)
-			part := window.Parcel{Import: id, Partitions: 3, Partition: p, Through: "cat", Totals: []window.ImportedTotal{{ID: "cat", Total: 2}}}
-			s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Repartition, Partition: int32(p), Key: []byte(window.ParcelKey), Value: part.Append(nil)})
-			s.click(pairs.Like, "cat", 1, 2)
-			topics := s.topics()
-			s.Must(s.fleet.RecordShares(s.Context()))
-			if abandon {
-				unfinished, err := imports.FindUnfinished(s.Context(), topics.Cluster)
-				s.Must(err)
-				s.Must(unfinished.Abandon(s.Context(), topics.Cluster))
-				s.want["cat"] = 2
-			} else {
-				state, err := topics.State(s.Context())
-				s.Must(err)
-				s.Must(imports.FindEarlier(state, file).Finish(s.Context(), topics, file, func(int64) {}))
-				s.pairs[[2]string{"u1", "cat"}], s.pairs[[2]string{"u0", "dog"}] = true, true
-			}
-			s.check()
-			if s.warns("has added only a part") {
-				s.Errorf("abandon %v: an import is still unfinished", abandon)
-			}
-		})
-	}
+			return imports.ImportedEarlier(state, file)
+		}
+		if _, err := imported(); err == nil {
+			s.Error("the file may be imported again, which would count the cat's likes twice")
+		}
+		unfinished, err := imports.FindUnfinished(s.Context(), topics.Cluster)
+		s.Must(err)
+		s.Must(unfinished.Abandon(s.Context(), topics.Cluster))
+		s.want["cat"] = 2
+		s.check()
+		if s.warns("has added only a part") {
+			s.Error("an import is still unfinished")
+		}
+		if done, err := imported(); !done || err != nil {
+			s.Errorf("the abandoned file counts as imported: %t, %v; want true", done, err)
+		}
+	})
 }
 
 func TestRestore(t *testing.T) {

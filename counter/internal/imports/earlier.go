@@ -10,18 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/pairfile"
-	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/processor/window"
 )
-
-// Earlier is an import of pairs that has left its id in the positions. Such an import adds all totals before its pairs,
-// so the rest must be sent in the same way.
-type Earlier struct {
-	Finished bool
-	id       viewers.ImportID
-}
 
 // PairsID returns the id of an import of pairs: the file's digest, whose last byte says whether the totals are kept.
 func PairsID(file *pairfile.File, keepTotals bool) viewers.ImportID {
@@ -32,42 +23,21 @@ func PairsID(file *pairfile.File, keepTotals bool) viewers.ImportID {
 	return id
 }
 
-// FindEarlier returns the earlier import of a file, or nil if there is none.
-func FindEarlier(state viewers.State, file *pairfile.File) *Earlier {
-	for _, keepTotals := range []bool{false, true} {
-		if id := PairsID(file, keepTotals); slices.Contains(state.Imports(), id.String()) {
-			return &Earlier{!slices.Contains(state.Unfinished(), id.String()), id}
-		}
-	}
-	return nil
-}
+// Release 0.3.0 adds all totals of a file before its pairs, and notes the import's id in VIEWER's positions.
 
-// Finish sends the whole file again. COUNT and VIEWER skip what they have.
-func (e *Earlier) Finish(ctx context.Context, t *viewers.Topics, file *pairfile.File, progress func(int64)) error {
-	if keepTotals := e.id[len(e.id)-1] == 1; !keepTotals {
-		plan, err := parcels.Prepare(ctx, t.Cluster, window.ImportID(e.id))
-		if err == nil {
-			err = parcels.Send(ctx, t.Cluster, plan, parcels.Totals(file.EachTotal), func(int64) {})
+// ImportedEarlier reports whether release 0.3.0 has imported a file. It refuses a file that it has only begun: the
+// totals may have the likes of the missing pairs, which would then count twice.
+func ImportedEarlier(state viewers.State, file *pairfile.File) (bool, error) {
+	for _, keepTotals := range []bool{false, true} {
+		id := PairsID(file, keepTotals).String()
+		if slices.Contains(state.Unfinished(), id) {
+			return false, viewers.UnfinishedError(id)
 		}
-		if err != nil {
-			return err
+		if slices.Contains(state.Imports(), id) {
+			return true, nil
 		}
 	}
-	var empty []*kgo.Record // each partition's first parcel
-	for p := range len(t.Intents.Partitions) {
-		empty = append(empty, t.Record(p, pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: e.id}}))
-	}
-	if err := t.Send(ctx, empty); err != nil {
-		return err
-	}
-	sent := make([]int64, len(empty))
-	return ship(ctx, t, file.Each, progress, func(round []load) error {
-		for i, l := range round {
-			sent[l.partition]++
-			round[i].Op, l.Parcel.ID, l.Parcel.Seq, l.Parcel.Last = pairs.Import, e.id, sent[l.partition], l.last
-		}
-		return nil
-	})
+	return false, nil
 }
 
 // abandonEarlier ends unfinished imports where they are.

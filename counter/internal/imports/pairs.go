@@ -89,7 +89,6 @@ func roundParcels(commitInterval time.Duration) int {
 type load struct {
 	pairs.Intent
 	partition int
-	last      bool // of its partition
 }
 
 // ship cuts pairs into parcels, and sends them in rounds. It passes each round to complete, right before it leaves.
@@ -100,12 +99,12 @@ func ship(
 	open := make([][]pairs.Row, len(t.Intents.Partitions))
 	windowed := make([][]pairs.Row, len(open)) // all pairs of a parcel count alike
 	var round []load
-	seal := func(p int, rows *[]pairs.Row, last bool) {
+	seal := func(p int, rows *[]pairs.Row) {
 		in := pairs.Intent{Op: pairs.Add, Parcel: &pairs.Parcel{Rows: *rows}}
 		if rows == &windowed[p] {
 			in.Chore.Kind = likes.Clicked
 		}
-		round, *rows = append(round, load{in, p, last}), nil
+		round, *rows = append(round, load{in, p}), nil
 	}
 	pacer := cluster.Pacer{Rest: 1, Fixed: t.Cluster.CommitInterval}
 	sendRound := func() error { return send(ctx, t, round, complete) }
@@ -117,7 +116,7 @@ func ship(
 			rows = &windowed[p]
 		}
 		if *rows = append(*rows, row); len(*rows) == pairs.MaxParcel {
-			seal(p, rows, false)
+			seal(p, rows)
 		}
 		if done++; len(round) < roundParcels(t.Cluster.CommitInterval) {
 			return nil
@@ -130,9 +129,9 @@ func ship(
 	}
 	for p := range open {
 		if len(windowed[p]) > 0 {
-			seal(p, &windowed[p], false)
+			seal(p, &windowed[p])
 		}
-		seal(p, &open[p], true)
+		seal(p, &open[p])
 	}
 	return pacer.Round(ctx, sendRound)
 }
@@ -150,7 +149,7 @@ func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]
 		return err
 	}
 	for i, l := range round {
-		if l.Op == pairs.Add && l.Parcel.Seen < records[i].Offset-pairs.MaxUnseen {
+		if l.Parcel.Seen < records[i].Offset-pairs.MaxUnseen {
 			return errors.New("some pairs were left out, because the command was held up for too long")
 		}
 	}

@@ -32,7 +32,7 @@ func Set(
 // Unfinished lists the imports and the restore that are running, or were killed. Those of merges are not among them.
 type Unfinished struct {
 	Totals  []window.ImportID
-	pairs   []string // the imports that are [Earlier]
+	pairs   []string // the imports of release 0.3.0
 	restore parcels.JournalEntry
 	topics  *viewers.Topics
 }

@@ -257,8 +257,7 @@ func (v *viewerSight) unfinished(warn adder, e *Erasures) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(done)) {
 		if done[id] < len(v.tasks) {
-			warn("if counter import --pairs is no longer running, run it again with the same file, or end it with counter import --abandon",
-				"import %s has added only a part of its pairs", id)
+			warn(viewers.FinishImport, "import %s has added only a part of its pairs", id)
 		}
 	}
 }

@@ -134,7 +134,15 @@ func (s State) Unfinished() []string {
 // NoImport returns an error if an import is unfinished.
 func (s State) NoImport() error {
 	if ids := s.Unfinished(); len(ids) > 0 {
-		return fmt.Errorf("import %s has added only some of its pairs: run it again; if its file is lost, run counter import --abandon", ids[0])
+		return UnfinishedError(ids[0])
 	}
 	return nil
+}
+
+// FinishImport is the remedy for an import of [State.Unfinished].
+const FinishImport = "run it again with the counter of release 0.16.0; if its file is lost, run counter import --abandon"
+
+// UnfinishedError returns the error for an import of [State.Unfinished].
+func UnfinishedError(id string) error {
+	return fmt.Errorf("import %s has added only some of its pairs: %s", id, FinishImport)
 }
