@@ -4,7 +4,6 @@ package chaos_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -89,15 +88,6 @@ func TestTrim(t *testing.T) {
 			})
 			for _, o.bin = range []string{released, present} {
 				o.awaitStatus(0, "")
-			}
-			offsets, err := o.admin.FetchOffsets(t.Context(), o.group)
-			noting := 0
-			for _, offset := range offsets[o.topics.Ingestion] {
-				t.Log(offset.Metadata)
-				noting += strings.Count(offset.Metadata, " progress=")
-			}
-			if upgraded := []int{1, 2, 1, 0}[step]; err != nil || upgraded != 1 && noting != upgraded {
-				t.Errorf("step %d: %d partitions have notes of progress, with %d new processors; error %v", step, noting, upgraded, err)
 			}
 		}
 		o.count(10)

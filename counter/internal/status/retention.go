@@ -43,10 +43,10 @@ func (s *sight) retentionsOf(stage *stage) (all []schema.Retention) {
 		}
 		return all
 	}
-	r := schema.Retention{Topic: stage.topic, Bytes: -1, MS: noted.Retention, Refused: noted.Refused, Outdated: true}
+	r := schema.Retention{Topic: stage.topic, Bytes: -1, MS: noted.Retention, Refused: noted.Refused}
 	r.Keep, _ = noted.Duration(retention.Setting)
 	if len(noted.Bytes) > 0 {
-		r.Bytes, r.Outdated = noted.Bytes[0], false
+		r.Bytes = noted.Bytes[0]
 	}
 	// Only the processor that looks first sees that a change was undone.
 	for _, p := range slices.Sorted(maps.Keys(stage.committed)) {

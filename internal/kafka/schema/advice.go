@@ -18,7 +18,6 @@ type Retention struct {
 	Keep     time.Duration // the processors' [retention.Setting]
 	Refused  bool          // Kafka does not let the processors' user delete records, or change the topic
 	Obstacle string        // [Policy], [Reverted] or ""
-	Outdated bool          // the processors know no mark but [retention.Trimmed]
 }
 
 // These are the obstacles to a lasting [retention.Mark], apart from permissions.
@@ -51,16 +50,12 @@ func (r Retention) Advice(brokers []string) (all []Advice) {
 }
 
 func (r Retention) adviceOnAge(brokers []string) Advice {
-	const upgrade = "upgrade the processors, and then run counter status"
 	age, expires := retention.Expires(r.MS)
 	_, trims := retention.Keeps(r.MS, r.Keep)
 	mark := retention.Mark(age, r.Keep)
 	command := func() string { return AlterCommand(brokers, r.Topic, ByAge, mark) }
 	deletes := fmt.Sprintf("Kafka deletes records of %s after %v, even if they are not counted", r.Topic, age)
-	grows := r.Topic + " only grows, because processors cannot delete what they have counted"
 	switch {
-	case expires && r.Outdated:
-		return Advice{deletes, upgrade, r.Refused}
 	case expires && r.Refused:
 		return Advice{deletes + ", and it does not let processors take the deleting over",
 			"grant the processors' user Delete and AlterConfigs on that topic, and wait a minute; " +
@@ -72,10 +67,8 @@ func (r Retention) adviceOnAge(brokers []string) Advice {
 	case expires:
 		return Advice{deletes,
 			"unless you want that, let processors delete only what is counted, and no sooner: run " + command() + inTheTool, false}
-	case trims && r.Outdated && (r.MS != retention.Trimmed || r.Keep == 0):
-		return Advice{grows, upgrade, true}
 	case r.Refused:
-		return Advice{grows,
+		return Advice{r.Topic + " only grows, because processors cannot delete what they have counted",
 			"grant the processors' user Delete on that topic, and wait a minute; if it has that, their log names the error", true}
 	case trims && r.Obstacle == Reverted:
 		return Advice{

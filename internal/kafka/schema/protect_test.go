@@ -83,20 +83,3 @@ func TestNoRemedyShortensTheRetention(t *testing.T) {
 		}
 	}
 }
-
-// Processors that would not delete anything under a mark are not told to use one.
-func TestAdviceToOutdatedProcessors(t *testing.T) {
-	for _, tc := range []struct {
-		ms      string
-		keep    time.Duration // processors that cannot trim note none
-		advised bool
-	}{
-		{"86400000", 0, true}, {retention.Trimmed, 0, true},
-		{"604800000", day, true}, {"631152604800", day, true}, {retention.Trimmed, day, false}, {"-1", day, false},
-	} {
-		all := Retention{MS: tc.ms, Keep: tc.keep, Bytes: -1, Outdated: true}.Advice([]string{"kafka:9092"})
-		if len(all) > 0 != tc.advised || tc.advised && (!strings.Contains(all[0].Remedy, "upgrade") || strings.Contains(all[0].Remedy, ByAge)) {
-			t.Errorf("%+v: the advice is %v", tc, all)
-		}
-	}
-}
