@@ -2,11 +2,8 @@
 // chain ends.
 //
 // The record follows the position in its transaction, unless all chains end at the position. It has the key of a
-// request to resume, whose value is otherwise empty. A processor that does not know the value therefore finds the ends
-// in the repartition topic, and so does one that cannot parse it.
-//
-// A header on the position would not do. An older processor would ignore it, go on from the position alone, and leave a
-// gap in each chain that lags.
+// request to resume, whose value is otherwise empty. A processor that cannot parse the value therefore finds the ends
+// in the repartition topic. If it went on from the position alone, it would leave a gap in each chain that lags.
 //
 // The value is:
 //

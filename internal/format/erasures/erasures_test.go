@@ -14,8 +14,8 @@ func TestRecordedValues(t *testing.T) {
 		release, key, value string
 		want                erasures.Record
 	}{
-		{"unreleased", "K", `{"version":1,"videos":["cat","a/ü \u003c"]}`, erasures.Record{Version: 1, Videos: []string{"cat", "a/ü <"}}},
-		{"unreleased", "done", `{"version":1,"through":"K"}`, erasures.Record{Version: 1, Through: "K"}},
+		{"063c7900", "K", `{"version":1,"videos":["cat","a/ü \u003c"]}`, erasures.Record{Version: 1, Videos: []string{"cat", "a/ü <"}}},
+		{"063c7900", "done", `{"version":1,"through":"K"}`, erasures.Record{Version: 1, Through: "K"}},
 	} {
 		key, value := erasures.Mark(tc.want.Through)
 		if tc.want.Videos != nil {

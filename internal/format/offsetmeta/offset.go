@@ -11,31 +11,31 @@ import (
 // Offset holds the notes of one committed offset. Its metadata is a line of words key=value, in this order:
 //
 //	word                   in the offsets of                          since
-//	admin=HOST:PORT        every task; the value may be empty         5a45298a
-//	keys=1m30s             PARTITION, while it forgets keys early     bbed283f
-//	hold=12s               PARTITION, while it holds its watermark    unreleased
-//	crowded=1800000000     PARTITION; see Crowded                     unreleased
-//	sent=119               COUNT                                      3b7bb7e1
-//	final=1800000000000    COUNT, once it has published a pane        3c626850
-//	waits=12s              COUNT, while running counts wait long      62d1c265
-//	topic=HEX              every task                                 5a45298a
-//	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
-//	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      3b7bb7e1
-//	bytes=-1,-1,-1         partition 0; see Bytes                     unreleased
-//	obstacle=policy        PARTITION and VIEWER; see Obstacle         unreleased
-//	retention=86400000     partition 0; the value may be empty        82bfbe39
-//	trim=refused           partition 0; see Refused                   686fcfa2
-//	progress=T:N,T:N,…     PARTITION and VIEWER; see [Trim]           unreleased
-//	trimmed=1800000000     the same, while they trim; 0 at first      unreleased
-//	stalled=T,CAUSE        the same, during a [Stall]                 unreleased
-//	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
-//	behind=1800000000      VIEWER, in a backlog                       82bfbe39
-//	read=HOST:PORT         VIEWER                                     bbed283f
+//	admin=HOST:PORT        every task; the value may be empty         0.2.0
+//	keys=1m30s             PARTITION, while it forgets keys early     0.3.0
+//	hold=12s               PARTITION, while it holds its watermark    0.16.0
+//	crowded=1800000000     PARTITION; see Crowded                     0.16.0
+//	sent=119               COUNT                                      0.4.0
+//	final=1800000000000    COUNT, once it has published a pane        0.9.0
+//	waits=12s              COUNT, while running counts wait long      0.7.0
+//	topic=HEX              every task                                 0.2.0
+//	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   0.4.0
+//	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      0.4.0
+//	bytes=-1,-1,-1         partition 0; see Bytes                     0.16.0
+//	obstacle=policy        PARTITION and VIEWER; see Obstacle         0.16.0
+//	retention=86400000     partition 0; the value may be empty        0.5.0
+//	trim=refused           partition 0; see Refused                   0.15.0
+//	progress=T:N,T:N,…     PARTITION and VIEWER; see [Trim]           0.16.0
+//	trimmed=1800000000     the same, while they trim; 0 at first      0.16.0
+//	stalled=T,CAUSE        the same, during a [Stall]                 0.16.0
+//	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                0.5.0
+//	behind=1800000000      VIEWER, in a backlog                       0.5.0
+//	read=HOST:PORT         VIEWER                                     0.3.0
 //
 // No value has a space, so the group is escaped as in a URL's query. A loss has From, To, Noticed, First, Next and
 // Cause. Times are Unix seconds, but final has milliseconds. An unknown From is negative. A note of progress has At and
 // Next, and each but the first is written as its distance from the one before.
-// Release e56359cd writes no metadata.
+// Release 0.1.0 writes no metadata.
 //
 // All releases skip the words that they do not know, so a new note may stand anywhere after the first word.
 type Offset struct {

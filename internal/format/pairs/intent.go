@@ -24,7 +24,7 @@ const (
 	Open   Op = 'o' // in every partition: the video takes likes again
 	Add    Op = 'a' // a parcel follows, whose new pairs are added with their likes
 	Share  Op = 's' // in every partition: sums name their kind from here on
-	Import Op = 'i' // a parcel of release bbed283f follows, whose likes are among the other likes already
+	Import Op = 'i' // a parcel of release 0.3.0 follows, whose likes are among the other likes already
 )
 
 // Intent is a record of the topic of intents.

@@ -9,7 +9,7 @@ import (
 
 // ReadLines is the protocol to which a request for [ReadPath] may ask to upgrade, since HTTP costs more than the read
 // itself. If it has an answer, a processor may send 101, and then the answer as a line. From then on, the gateway sends
-// a query's line and the processor an answer's line, in turn. Earlier processors just answer the request.
+// a query's line and the processor an answer's line, in turn.
 const ReadLines = "viewer-reads/1"
 
 // AppendLine appends the line of a query: its JSON without the videos, and each video after a tab. The videos must be

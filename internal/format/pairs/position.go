@@ -14,7 +14,7 @@ const PositionKey = "\x00p"
 // take version 3 itself for the sign that rows are missing.
 const version = 3
 
-// MaxImports is the most imports of release bbed283f that a position remembers, and MaxClosed the most videos that
+// MaxImports is the most imports of release 0.3.0 that a position remembers, and MaxClosed the most videos that
 // can be closed at a time.
 const MaxImports, MaxClosed = 100, 1000
 
@@ -30,7 +30,7 @@ type Position struct {
 	Mark
 	Pairs   int64      `json:"pairs"` // how many the partition has
 	Closed  []Closed   `json:"closed,omitempty"`
-	Imports []Imported `json:"imports,omitempty"` // those that release bbed283f has begun
+	Imports []Imported `json:"imports,omitempty"` // those that release 0.3.0 has begun
 	Added   int64      `json:"added,omitempty"`   // how many pairs imports have added
 	Shares  Shares     `json:"shares,omitempty"`
 	PairsID string     `json:"likes,omitempty"` // the id of the topic of pairs, in hex; in a copy, that of the original

@@ -13,7 +13,7 @@ import (
 type Receipt struct {
 	Partition int32
 	Offset    int64
-	Topic     string // see [ShortID]; empty in a receipt of release bbed283f, which fits any topic
+	Topic     string // see [ShortID]; empty in a receipt of release 0.3.0, which fits any topic
 }
 
 // shortID is the number of bytes in a [ShortID].

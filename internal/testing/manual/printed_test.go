@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// printed has the pages and headings that a released program, script or alert prints. They must stay.
+// printed has the pages and headings that a program, script or alert of a supported release prints. They must stay.
 var printed = map[string][]string{
 	"access.md": nil, "button.md": nil, "monitoring.md": nil, "reading.md": nil, "sign-in.md": nil,
 	"running.md": {"on-your-own-kafka"},
@@ -18,7 +18,6 @@ var printed = map[string][]string{
 		"a-gateway-cannot-read-viewers-likes", "the-changelog-check",
 	},
 	"reference/history.md":     {"copying-the-history", "bring-back-a-history-that-was-set-aside"},
-	"reference/http.md":        {"copying-the-history", "bring-back-a-history-that-was-set-aside"},
 	"reference/rare-faults.md": {"one-broker-was-down-for-more-than-a-day"},
 }
 

@@ -29,7 +29,7 @@ type pairFold struct {
 	open      map[string]int64 // the change that the rows after the last position make
 	positions []change
 	sums      []change
-	shared    bool // all sums have named their kind, which those of release bbed283f do not
+	shared    bool // all sums have named their kind, which those of release 0.3.0 do not
 }
 
 func (f *pairFold) position() int64 {
