@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 need_jdk
 venv=dist/clients/confluent-kafka
-need_venv $venv confluent-kafka==2.16.2
+need_venv $venv confluent-kafka==2.17.0
 version=$(deploy/kafka/bin/kafka-topics.sh --version) # fetches the jars
 
 PATH=$PWD/$venv/bin:$PATH CLASSPATH="$PWD/dist/kafka/${version%% *}/*" \
