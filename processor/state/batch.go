@@ -285,6 +285,11 @@ func (b *WriteBatch) Seal(oldest likes.Pane) ([]byte, likes.Pane) {
 		} else {
 			rep = appendRecord(rep, recordDelete, []byte{tagPosition}, nil)
 		}
+		if steps := b.head.Position.Imports.Steps; steps > 0 && !b.head.Unchecked {
+			n++
+			b.scratch = binary.AppendUvarint(b.scratch[:0], steps)
+			rep = appendRecord(rep, recordPut, []byte{tagChecked}, b.scratch)
+		}
 		if keep := b.head.FirstKept(); oldest < keep {
 			n++
 			b.scratch = AppendRowKey(b.scratch[:0], oldest, "")

@@ -26,6 +26,8 @@
 //
 //	'c'                  → byte version, 4; uvarint next changelog offset;
 //	                       varint leader epoch, which version 3 lacks
+//	'e'                  → uvarint Imports.Steps up to which no erasure was
+//	                       missed; absent if 0. Releases up to 0.16.0 ignore it
 //	'p'                  → the position, as window.Position.Append writes it;
 //	                       absent if none is known
 //	'r' pane[8] video id → a block of rows of one pane, in ascending order of

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -120,20 +121,37 @@ func (f *Follower) blocksWithout(id string, before likes.Pane) (rests []blockWri
 	return rests, nil
 }
 
-// MayLackTombstones reports whether compaction may have removed tombstones that the store needs. That is ruled out for
-// a store that began empty, and for one that has read every offset since it last had all of the changelog.
-func (f *Follower) MayLackTombstones() bool { return f.had.Changelog > 0 && !f.unbroken }
+// ErrMissedErasure means that a store may have videos whose tombstones compaction has removed. Nothing says which
+// videos those are, so the store must be restored from nothing.
+var ErrMissedErasure = errors.New("the store may have missed an erasure")
 
 // Resumes notes that the store's last record was read again, and is a position. A store ends with one only if it had
-// all of the changelog up to there.
-func (f *Follower) Resumes() { f.unbroken = true }
+// all of the changelog up to there. Resumes returns [ErrMissedErasure] if the store is [Head.Unchecked].
+func (f *Follower) Resumes() error {
+	f.unbroken = true
+	return f.checkErasures(&f.head.Position)
+}
 
-// Position adds a changelog record that holds a position.
+// Position adds a changelog record that holds a position, or returns [ErrMissedErasure].
 func (f *Follower) Position(pos window.Position, next int64, epoch int32) error {
+	if err := f.checkErasures(&pos); err != nil {
+		return err
+	}
 	if err := f.room(); err != nil {
 		return err
 	}
 	f.head, f.whole = Head{Position: pos, HasPosition: true, Changelog: next, Epoch: epoch}, true
+	return nil
+}
+
+// checkErasures checks that the store has got all tombstones before a position. Every erasure raises Imports.Steps in
+// the transaction of its tombstones, and the newest position outlasts them. No tombstone can be missing in a store
+// that began empty, nor in one that has read every offset since it last had all of the changelog.
+func (f *Follower) checkErasures(pos *window.Position) error {
+	mayLackTombstones := f.had.Changelog > 0 && !f.unbroken
+	if f.had.Unchecked || mayLackTombstones && pos.Imports.Steps != f.head.Position.Imports.Steps {
+		return ErrMissedErasure
+	}
 	return nil
 }
 

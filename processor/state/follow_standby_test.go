@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -36,7 +37,9 @@ func (s *standby) begin(t *rapid.T, c *changelog) {
 	s.f = state.Follow(s.store, head, likes.Never, drawBatchSize(t))
 	s.next, s.asked, s.fresh = int(head.Changelog), time.Time{}, head.Changelog == 0
 	if last := s.next - 1; last >= 0 && !c.records[last].gone && c.records[last].id == "" {
-		s.f.Resumes()
+		if err := s.f.Resumes(); err != nil {
+			t.Fatalf("resume: %v", err)
+		}
 	}
 }
 
@@ -53,15 +56,15 @@ func (s *standby) read(t *rapid.T, c *changelog, n int) {
 		switch {
 		case r.id == "":
 			err = s.f.Position(r.position, int64(s.next+1), 0)
-		case r.erases && s.f.MayLackTombstones():
-			err = s.store.Wipe()
-			s.begin(t, c)
-			s.next, n = -1, n+len(c.records)
-		case r.id == marker:
 		case r.erases:
 			err = s.f.Erase([]byte(r.id), r.position.Unpublished([]byte(r.id)), int64(s.next+1), 0)
 		default:
 			err = s.f.Video([]byte(r.id), &r.video, int64(s.next+1), 0)
+		}
+		if errors.Is(err, state.ErrMissedErasure) {
+			err = s.store.Wipe()
+			s.begin(t, c)
+			s.next, n = -1, n+len(c.records)
 		}
 		if err != nil {
 			t.Fatalf("follow: %v", err)

@@ -26,11 +26,8 @@ type logged struct {
 	video    window.Video
 	position window.Position
 	gone     bool
-	erases   bool // it is a tombstone, or the marker after some; position is that of the erasure
+	erases   bool // it is a tombstone; position is that of the erasure
 }
-
-// marker is the key of the record that follows tombstones.
-const marker = "marker"
 
 // leader publishes panes in chunks, as a counter does.
 type leader struct {
@@ -39,6 +36,7 @@ type leader struct {
 	videos map[string]window.Video
 	pane   likes.Pane
 	cursor string
+	steps  uint64 // how many erasures there were
 }
 
 var followIDs = []string{"a", "b", "c", "cc", "d", "e", "f"}
@@ -64,7 +62,7 @@ func (l *leader) publish(t *rapid.T) {
 		}
 	}
 	pos := statetest.HistoryHead(0).Position
-	pos.Published, pos.Cursor = l.pane, last
+	pos.Published, pos.Cursor, pos.Imports = l.pane, last, window.Imports{Steps: l.steps}
 	if last == l.cursor || rapid.Bool().Draw(t, "pane ends") {
 		l.pane, last = l.pane+1, ""
 		pos.Published, pos.Cursor = l.pane, ""
@@ -89,7 +87,9 @@ func (l *leader) erase(t *rapid.T) {
 			l.log.records = append(l.log.records, logged{id: id, erases: true, position: head.Position})
 		}
 	}
-	l.log.records = append(l.log.records, logged{id: marker, erases: true}, logged{position: head.Position})
+	l.steps++
+	head.Position.Imports.Steps = l.steps
+	l.log.records = append(l.log.records, logged{position: head.Position})
 	var b state.WriteBatch
 	for id, v := range l.videos {
 		b.Put(id, &v, likes.Never)
@@ -106,7 +106,7 @@ func (c *changelog) expire() {
 	erased := map[string]bool{}
 	for i := len(c.records) - 1; i >= 0; i-- {
 		r := &c.records[i]
-		erased[r.id] = erased[r.id] || r.erases && r.id != marker
+		erased[r.id] = erased[r.id] || r.erases
 		r.gone = r.gone || erased[r.id]
 	}
 }

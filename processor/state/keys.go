@@ -13,6 +13,7 @@ import (
 // Tags are the first byte of each key. See Layout in the package comment.
 const (
 	tagChangelog = 'c'
+	tagChecked   = 'e'
 	tagPosition  = 'p'
 	tagRow       = 'r'
 	TagVideo     = 'v'
@@ -131,6 +132,13 @@ func ReadHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 			return Head{}, false, fmt.Errorf("%w: %w", ErrDamaged, err)
 		}
 		h.HasPosition = true
+	}
+	if steps := h.Position.Imports.Steps; steps > 0 {
+		if value, err = get([]byte{tagChecked}); err != nil {
+			return Head{}, false, err
+		}
+		checked, _ := binary.Uvarint(value)
+		h.Unchecked = checked != steps
 	}
 	return h, true, nil
 }

@@ -51,6 +51,9 @@ type Head struct {
 	// reader can detect that the changelog has lost the record, even after another record has
 	// taken its offset. Epoch is window.NoEpoch if it is unknown.
 	Epoch int32
+	// Unchecked is true if the store got to its position's Imports.Steps under a release up to 0.16.0. Those do not
+	// notice that tombstones have expired, so the store may have erased videos.
+	Unchecked bool
 }
 
 // FirstKept returns the oldest pane whose rows a store with this head keeps:

@@ -126,7 +126,7 @@ func tombstones(
 			add(topic, to, schema.Tombstone(v, until))
 		}
 	}
-	add(c.Topics.Changelog, partition, &kgo.Record{Key: schema.ErasedKey})
+	add(c.Topics.Changelog, partition, schema.ErasedMarker())
 	return records
 }
 

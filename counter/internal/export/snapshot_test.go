@@ -133,7 +133,7 @@ func (f *fleet) erase(id string) {
 	delete(f.videos, id)
 	f.history = append(f.history, event{id: id, offset: len(f.logs[p]), erase: true})
 	f.write(p, schema.Tombstone(id, f.published[p].Start(time.Minute)))
-	f.write(p, &kgo.Record{Key: schema.ErasedKey})
+	f.write(p, schema.ErasedMarker())
 	f.write(p, nil)
 }
 

@@ -14,8 +14,7 @@ import (
 // The task then restarts, reads the changelog, and finds the request. The keys begin with a byte that no video id has,
 // and compaction keeps the newest record of each key.
 var (
-	// ErasedKey is the key of a record that is written after the tombstones of erased videos. It outlasts them, so
-	// a store that may have missed them knows that it must be emptied and restored.
+	// ErasedKey is the key of the record that [ErasedMarker] returns.
 	ErasedKey = []byte{0, 'e'}
 	// ResendKey is the key of a request to publish the running counts of all videos.
 	ResendKey = []byte{0, 'a'}
@@ -28,6 +27,10 @@ func Tombstone(video string, until time.Time) *kgo.Record {
 		{Key: likes.ErasedUntil, Value: strconv.AppendInt(nil, until.UnixMilli(), 10)},
 	}}
 }
+
+// ErasedMarker returns the record that follows the tombstones in the changelog. It has a value, so it outlasts them.
+// Processors of 0.16.0 need it to notice that a store has missed them; later ones see that in the position.
+func ErasedMarker() *kgo.Record { return &kgo.Record{Key: ErasedKey, Value: []byte("erased")} }
 
 // NoCounts returns a tombstone that erases no likes. Its purpose is to replace a record that another program has
 // written into the changelog. It is used if that record's key names a video without counts.

@@ -222,14 +222,12 @@ func (t *countTask) hasPosition(ctx context.Context, head *state.Head) (same boo
 	return same, err
 }
 
-// checkReplaceable returns nil if the changelog can replace a store whose layout this program
-// cannot read. Unlike a damaged store, such a store is of use to the version that wrote it, and may
-// be the last copy of the totals. So every record of the changelog must be readable, and its last
-// position must be complete and not behind the store's. Otherwise the error is a [health.HoldError].
-func (t *countTask) checkReplaceable(ctx context.Context, store *state.LayoutError) error {
+// checkReplaceable returns nil if the changelog can replace a store that has a flaw, such as another version's layout.
+// Unlike a damaged store, it may be the last copy of the totals. So every record of the changelog must be readable,
+// and its last position must be complete and not behind the store's. Otherwise the error is a [health.HoldError].
+func (t *countTask) checkReplaceable(ctx context.Context, store *state.Head, flaw string) error {
 	topic := t.Topics.Changelog
-	t.Log.Info("reading the changelog before it replaces a store of another version",
-		"topic", t.Topics.Changelog, "layout", store.Version)
+	t.Log.Info("reading the changelog before it replaces a store", "topic", topic, "cause", "the store "+flaw)
 	start, end, err := t.Kafka.Bounds(ctx, topic, t.Partition)
 	if err != nil {
 		return err
@@ -250,13 +248,13 @@ func (t *countTask) checkReplaceable(ctx context.Context, store *state.LayoutErr
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("keep the store count-%d, which has layout version %d: %w", t.Partition, store.Version, err)
+		return fmt.Errorf("keep the store count-%d, which %s: %w", t.Partition, flaw, err)
 	}
-	if last.Incomplete() || store.Position != nil && behind(&last, store.Position) {
-		return health.Holdf("the store count-%d has layout version %d, which this processor cannot read, "+
+	if last.Incomplete() || store.HasPosition && behind(&last, &store.Position) {
+		return health.Holdf("the store count-%d %s, "+
 			"and %s/%[1]d lacks counts that the store may have: check KAFKA_BROKERS and COUNTER_DATA_DIR; "+
 			"to go on without these counts, move the folder count-%[1]d out of COUNTER_DATA_DIR, and keep it",
-			t.Partition, store.Version, topic)
+			t.Partition, flaw, topic)
 	}
 	return nil
 }

@@ -107,7 +107,7 @@ func (s *restorer) gather(ctx context.Context, fact recovery.Fact) (isTrue bool,
 	case recovery.CountedBefore:
 		s.refusal = s.checkFirstStart(ctx, s.r, s.last)
 	case recovery.Irreplaceable:
-		s.refusal = s.checkReplaceable(ctx, s.layout)
+		s.refusal = s.checkReplaceable(ctx, &s.head, s.flaw())
 		return recovery.Refused[*health.HoldError](s.refusal)
 	case recovery.OtherFleet:
 		s.refusal = s.CheckChangelogPosition(ctx, s.Partition, &s.last.Position)
@@ -122,6 +122,14 @@ func (s *restorer) gather(ctx context.Context, fact recovery.Fact) (isTrue bool,
 		return false, fmt.Errorf("COUNT cannot find out whether %s", fact)
 	}
 	return recovery.Refused[*health.StopError](s.refusal)
+}
+
+// flaw says what is wrong with a store that would be of use without the changelog.
+func (s *restorer) flaw() string {
+	if s.phase == recovery.MissedErasure {
+		return "may have missed an erasure"
+	}
+	return fmt.Sprintf("has layout version %d, which this processor cannot read", s.layout.Version)
 }
 
 // act carries out a verdict, and reports whether it was the last one.
@@ -183,7 +191,7 @@ func (s *restorer) survives(err error) bool {
 	switch {
 	case s.startedOver:
 		return false
-	case errors.Is(err, errErased):
+	case errors.Is(err, state.ErrMissedErasure):
 		s.phase = recovery.MissedErasure
 	case s.differs != nil:
 		s.phase = recovery.Differs

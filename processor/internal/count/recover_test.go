@@ -9,7 +9,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
@@ -113,40 +112,6 @@ func TestStoreOfAnotherLayoutAndChangelogIsSetAside(t *testing.T) {
 		d.openErr = &state.LayoutError{Version: 5, Position: &pos}
 		s.GoesOn()
 		d.want(t, 0, 1)
-	})
-}
-
-func TestStoreThatMissedAnErasureIsRestored(t *testing.T) {
-	race.SkipShort(t)
-	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
-		// To a reader, an aborted record is a gap like that of a tombstone that has expired.
-		client := s.NewClient(kgo.TransactionalID("gap"))
-		gap := &kgo.Record{Topic: s.Cfg.Topics.Changelog, Key: []byte("dog")}
-		err := errors.Join(client.BeginTransaction(), client.ProduceSync(t.Context(), gap).FirstErr(),
-			client.EndTransaction(t.Context(), kgo.TryAbort))
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Changelog, Key: schema.ErasedKey})
-		s.GoesOn()
-		d.want(t, 1, 0)
-	})
-}
-
-// A restore would stop the counts for seconds if there are a million videos.
-func TestStoreThatSeesAllTombstonesStays(t *testing.T) {
-	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
-		tombstone := schema.Tombstone("cat", time.Now().Truncate(s.Cfg.Pane))
-		tombstone.Topic = s.Cfg.Topics.Changelog
-		s.Produce(tombstone)
-		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Changelog, Key: schema.ErasedKey})
-		s.Start()
-		s.Like("cat", 3)
-		time.Sleep(time.Minute)
-		if total := s.Total(); total != 3 {
-			t.Errorf("the total is %d, want the 3 likes since the erasure", total)
-		}
-		d.want(t, 0, 0)
 	})
 }
 

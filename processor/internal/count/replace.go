@@ -64,7 +64,7 @@ func (s *restorer) deleteStore(cause recovery.Fact) error {
 		s.Log.Info("rebuilding the store from the changelog: an earlier process left the store half restored",
 			"topic", s.Topics.Changelog)
 	case recovery.MissedErasure:
-		s.Log.Info("rebuilding the store from the changelog: an operator has erased videos",
+		s.Log.Info("rebuilding the store from the changelog: the old store may have missed an erasure",
 			"topic", s.Topics.Changelog)
 	default:
 		s.startOver(cause)

@@ -100,10 +100,6 @@ func isEmpty(store state.Store) bool {
 	return err == nil && !head.HasPosition && head.Changelog == 0
 }
 
-// errErased means that an operator erased videos after the store was filled, and that compaction may have removed some
-// of their tombstones. Nothing then says which videos the store must delete.
-var errErased = errors.New("videos were erased after the store was filled")
-
 // restoreBatch is the least number of changelog records that a restore applies to the store
 // at once, unless Options.PartRecords is smaller. It is also the number of videos
 // that are read from the store at once when the changelog is rewritten.
@@ -213,8 +209,7 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 			return err
 		}
 		if rec.Offset < had.Changelog {
-			f.Resumes()
-			return nil
+			return f.Resumes()
 		}
 		// This position supersedes an operator's earlier request for running counts of all videos:
 		// the position itself shows whether these counts are still to be sent.
@@ -233,8 +228,6 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 	case string(rec.Key) == string(schema.ResendKey):
 		r.resend = true
 		return nil
-	case (erased || string(rec.Key) == string(schema.ErasedKey)) && f.MayLackTombstones():
-		return errErased
 	case erased:
 		return f.Erase(rec.Key, likes.PaneOf(until.UnixMilli(), t.Pane), next, rec.LeaderEpoch)
 	case string(rec.Key) == string(schema.ErasedKey):

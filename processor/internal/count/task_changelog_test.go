@@ -65,7 +65,7 @@ func TestOffsetsOfAPublicationAreChecked(t *testing.T) {
 func TestErasedVideoLeavesTheStore(t *testing.T) {
 	withTask(t, func(s *site) {
 		s.counted("cat", "dog")
-		s.Write(s.Topics.Changelog, schema.Tombstone("cat", s.at(1)), &kgo.Record{Key: schema.ErasedKey}, positionRecord(s.committed()))
+		s.Write(s.Topics.Changelog, schema.Tombstone("cat", s.at(1)), schema.ErasedMarker(), positionRecord(s.committed()))
 		s.lead()
 		s.send(s.sums(1, "cat", "dog"))
 		s.Want("total of cat", s.running()["cat"].Total, 1)
@@ -344,7 +344,11 @@ func TestCountsWithoutAPositionAreKept(t *testing.T) {
 func TestChangelogMustBeAbleToReplaceAStore(t *testing.T) {
 	withTask(t, func(s *site) {
 		check := func(pos *window.Position) error {
-			return s.task.checkReplaceable(s.Context(), &state.LayoutError{Position: pos})
+			var store state.Head
+			if pos != nil {
+				store = state.Head{Position: *pos, HasPosition: true}
+			}
+			return s.task.checkReplaceable(s.Context(), &store, "has another layout")
 		}
 		s.WantError("an empty changelog", check(nil), "lacks counts")
 		s.counted("cat")

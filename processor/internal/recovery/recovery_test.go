@@ -71,14 +71,14 @@ func TestGatheringEndsAndReachesEachRule(t *testing.T) {
 	}
 }
 
-// A store may be deleted only if the facts prove that it has nothing of use beyond the changelog, or for an erasure.
+// A store may be deleted only if the facts prove that it has nothing of use beyond the changelog.
 func TestStoreThatIsAheadIsNeverDeleted(t *testing.T) {
 	for stage, table := range tables {
 		for _, o := range outcomes(t, table, Facts{}) {
 			useless := o.is(Blank) || o.is(HalfRestored) || o.is(Damaged) && o.isNot(OtherLayout)
-			replaceable := o.isNot(Irreplaceable) && o.isNot(OtherChangelog)
+			replaceable := o.isNot(Irreplaceable) && (o.isNot(OtherChangelog) || o.is(MissedErasure))
 			fits := stage == "VIEWER" && o.isNot(Differs) // for COUNT, Differs is a phase that passes
-			if o.Action == Restore && !useless && !replaceable && !fits && !o.is(MissedErasure) {
+			if o.Action == Restore && !useless && !replaceable && !fits {
 				t.Fatalf("%s deletes a store that may be ahead, given %v", stage, o.facts)
 			}
 		}

@@ -8,7 +8,7 @@ const (
 	OtherLayout     Fact = "the store has another version's layout"
 	HalfRestored    Fact = "an earlier process left the store half restored"
 	Opened          Fact = "the store is open, and has not been checked against the changelog"
-	MissedErasure   Fact = "an operator has erased videos that the store may have"
+	MissedErasure   Fact = "the store may have videos whose tombstones have expired"
 	Differs         Fact = "the store differs from the changelog"
 	CaughtUp        Fact = "the task has fenced, and the store has the changelog up to the barrier"
 	TooOld          Fact = "the store is so old that it may have missed removals"
@@ -47,6 +47,7 @@ var Count = Table{
 	{when(OtherLayout), Restore},
 	{when(Damaged), Restore},
 	{when(HalfRestored), Restore},
+	{when(MissedErasure, Irreplaceable), Wait},
 	{when(MissedErasure), Restore},
 	{when(Opened), CatchUp},
 
