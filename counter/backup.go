@@ -28,12 +28,12 @@ func backupCommand(c *console) *cobra.Command {
 		Long: `Writes everything that "counter restore" needs to bring back the totals and who likes
 what. Counting goes on, and nothing in Kafka changes. Windows and history are not included.
 
-The file has every like that was acknowledged before the command began. A backup is
-doubtful if processors are stopped or stuck, if a transaction stays open, if Kafka has
-damaged totals or pairs, if an import is unfinished, or if pairs and totals disagree. It is
-also doubtful if FILE holds a backup of another fleet, or one from before a great drop: one
-with more than twice the pairs or likes, and at least ten more. A fleet with new topics is
-another fleet.
+The file has every like that was acknowledged before the command began, except those of
+videos that wait for the eraser. A backup is doubtful if processors are stopped or stuck,
+if a transaction stays open, if Kafka has damaged totals or pairs, if an import is
+unfinished, or if pairs and totals disagree. It is also doubtful if FILE holds a backup of
+another fleet, or one from before a great drop: one with more than twice the pairs or
+likes, and at least ten more. A fleet with new topics is another fleet.
 
 A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
 what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be

@@ -27,6 +27,7 @@ import (
 	"distributed-counter/counter/internal/books"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/doubt"
+	"distributed-counter/counter/internal/eraser"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
@@ -55,7 +56,8 @@ type Summary struct {
 	File     string       `json:"file,omitempty"`     // where it was saved
 	Spared   []string     `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
 
-	digest [32]byte
+	digest  [32]byte
+	erasing map[string]bool // the videos that are left out, since they wait for the eraser
 }
 
 func (s *Summary) addOther(n int64) {
@@ -87,6 +89,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	if err != nil {
 		return nil, err
 	}
+	s.findErasing(ctx, c)
 	before, err := s.await(ctx, c, t)
 	if err != nil {
 		return nil, err
@@ -99,6 +102,9 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	b, err := c.ReadBooks(ctx, books.Options{
 		Pairs: t.PairsTopic(),
 		OnPair: func(p record.ViewerRow) error {
+			if s.erasing[p.Video] {
+				return nil
+			}
 			s.Pairs++
 			c.Progress("wrote", s.Pairs, 0, "pairs")
 			return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
@@ -145,6 +151,17 @@ func linef(w *bufio.Writer, format string, args ...any) error {
 	return err
 }
 
+// findErasing finds the videos that acknowledged requests will erase. It comes before the books are read: a request
+// that no longer waits has then been carried out.
+func (s *Summary) findErasing(ctx context.Context, c *cluster.Cluster) {
+	switch q, err := eraser.Read(ctx, c); {
+	case err == nil:
+		s.erasing, _ = q.Waiting()
+	case !errors.Is(err, eraser.ErrNoTopic):
+		s.warnf(doubt.UnreadErasures, "videos that wait for the eraser may be included: %w", err)
+	}
+}
+
 // await waits for the requests that are acknowledged so far. Stopped or stuck processors only cause a warning: a backup
 // that lacks the newest likes is better than none. It returns COUNT's positions.
 func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) ([]*window.Position, error) {
@@ -170,7 +187,7 @@ func (s *Summary) writeOthers(
 	var differ int64
 	var balance books.Balance
 	err := b.Each(func(a books.Account) (err error) {
-		if a.Erased {
+		if a.Erased || s.erasing[a.Video] {
 			return nil
 		}
 		if balance.Add(a); b.Off(a) != 0 {

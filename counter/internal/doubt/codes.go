@@ -56,6 +56,7 @@ const (
 	RestoredMeanwhile  Code = "restored_meanwhile"
 	ContradictingPairs Code = "contradicting_pairs"
 	UnseenPairs        Code = "unseen_pairs"
+	UnreadErasures     Code = "unread_erasures"
 	SharesDiffer       Code = "shares_differ"
 	SavedWarning       Code = "saved_warning"
 )
