@@ -153,7 +153,9 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	}
 	if !p.fits(t) || len(lost) > 0 || t.at.Sub(p.Current) > t.reliable {
 		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
+		lapsed := c.erase != nil && len(lost) == 0 && p.keepsKeys(t)
 		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
+		p.Lapsed = lapsed
 		p.Moving = c.settles != nil
 	}
 	p.Origin = origin

@@ -29,6 +29,9 @@ type mirror struct {
 	row func(r *kgo.Record, partitions int) (key, values []string, err error)
 	// settles is set if a resize moves keys within the topic. It reports whether a record proves that all have moved.
 	settles func(r *kgo.Record, partitions int) bool
+	// erase is set if the keys have rows in another table. It returns the statement that deletes those up to an
+	// instant, for the keys that a query selects.
+	erase func(query string, until time.Time) string
 }
 
 func (m mirror) layout() layout {
@@ -50,6 +53,8 @@ type progress struct {
 	Current time.Time       `json:"current"` // no tombstone from before this time is still needed
 	Swept   bool            `json:"swept"`   // the rows of other passes are deleted
 	Moving  bool            `json:"moving"`  // keys may be on their way to other partitions, so the sweep must wait
+	// Lapsed is set if nothing but a long absence has caused the pass. A key that it does not see was then erased.
+	Lapsed bool `json:"lapsed,omitempty"`
 }
 
 // reached reports whether the mirror has read each partition up to the given offset.
@@ -70,6 +75,16 @@ func (p *progress) fits(t extent) bool {
 		}
 	}
 	return p.Source == t.source && len(p.Next) == len(t.starts)
+}
+
+// keepsKeys reports whether only tombstones can have removed the mirror's keys from the topic.
+func (p *progress) keepsKeys(t extent) bool {
+	for _, start := range t.starts {
+		if start > 0 {
+			return false
+		}
+	}
+	return p.fits(t) && (p.Swept || p.Lapsed)
 }
 
 // isAbsent reports whether nobody has asked for the table, neither with an option nor by leaving it in the database.
@@ -181,7 +196,12 @@ func (m *mirror) changes(records []*kgo.Record, p *progress) (script, error) {
 	), nil
 }
 
-// sweep returns the statement that deletes the rows whose keys the pass has not seen.
+// sweep returns the statements that delete the rows whose keys the pass has not seen.
 func (m *mirror) sweep(p *progress) script {
-	return verbatim(fmt.Sprintf("DELETE FROM %s WHERE pass <> %d;\n", m.table, p.Pass))
+	unseen := fmt.Sprintf("FROM %s WHERE pass <> %d", m.table, p.Pass)
+	sql := "DELETE " + unseen + ";\n"
+	if p.Lapsed && m.erase != nil {
+		sql = m.erase("SELECT "+m.keys[0].name+" "+unseen, time.UnixMicro(p.Pass)) + sql
+	}
+	return verbatim(sql)
 }

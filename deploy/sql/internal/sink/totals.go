@@ -15,6 +15,10 @@ func totals(topics likes.Topics) mirror {
 		keys:   []column{{"video", "text"}},
 		values: []column{{"total", "bigint"}},
 		index:  &index{name: "likes_totals_total", on: "likes_totals (total)", forRanges: true},
+		// After more than a week, the tombstones among the final counts have expired too.
+		erase: func(videos string, until time.Time) string {
+			return "DELETE FROM likes WHERE window_end <= " + quote(timestamp(until)) + " AND video IN (" + videos + ");\n"
+		},
 		row: func(r *kgo.Record, _ int) (key, values []string, err error) {
 			if err := likes.CheckVideoID(r.Key); err != nil {
 				return nil, nil, err
