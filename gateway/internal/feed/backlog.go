@@ -2,6 +2,7 @@ package feed
 
 import (
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -22,6 +23,18 @@ func batchOf(p kgo.FetchTopicPartition) batch {
 // followsExpired reports whether Kafka has deleted records between an offset and the batch. The client skips those
 // silently. A jump alone proves nothing, since it also skips aborted records.
 func (b batch) followsExpired(next int64) bool { return min(b.start, b.records[0].Offset) > next }
+
+// longAbsence is far less than the time for which Kafka keeps a tombstone among the running counts.
+const longAbsence = time.Hour
+
+// showsAbsence reports whether final counts, which follow an offset, show that their reader may have missed a
+// tombstone: either some have expired unread, or they have one that is so old that its twin among the running counts
+// may be gone.
+func (b batch) showsAbsence(next int64, now time.Time) bool {
+	return b.followsExpired(next) || slices.ContainsFunc(b.records, func(r *kgo.Record) bool {
+		return r.Value == nil && !r.Attrs.IsControl() && now.Sub(r.Timestamp) > longAbsence
+	})
+}
 
 // turnStep is how many final counts are taken between two looks at the clock.
 const turnStep = 64

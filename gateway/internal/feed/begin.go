@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
@@ -28,9 +29,10 @@ type opening struct {
 	starts  kclient.Offsets
 }
 
-// adopt prepares to read the topics of the facts. Reading continues where it stopped, unless a topic has been replaced.
+// adopt prepares to read the topics of the facts. Reading continues where it stopped, unless a topic has been replaced,
+// or the feed was away.
 func (f *Feed) adopt(ctx context.Context, facts *resume.Facts, compare comparer) error {
-	if !f.cursor.isReading(facts.Layout, f.cfg.topics()) {
+	if f.wasAway || !f.cursor.isReading(facts.Layout, f.cfg.topics()) {
 		if err := f.begin(ctx, facts, compare); err != nil {
 			return err
 		}
@@ -62,14 +64,20 @@ func (f *Feed) upkeep() error {
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final
-// counts are the same, as after a resize.
+// counts are the same, as after a resize, and no erasure can have expired unread.
 func (f *Feed) begin(ctx context.Context, facts *resume.Facts, compare comparer) error {
 	if f.cursor.phase != waiting {
-		f.cfg.Log.Warn("topics were deleted and created again: reading all counts again")
+		if f.wasAway {
+			f.cfg.Log.Warn("this gateway has not read from Kafka for long: beginning as after a restart")
+		} else {
+			f.cfg.Log.Warn("topics were deleted and created again: reading all counts again")
+		}
 		f.setUnready("reading counts")
 		f.saver.save()
 	}
-	keeps := f.saver.holds == nothing && f.cursor.isReading(facts.Layout, f.cfg.Topics.Aggregations[:])
+	keeps := f.saver.holds == nothing && f.cursor.isReading(facts.Layout, f.cfg.Topics.Aggregations[:]) &&
+		slices.ContainsFunc(f.cfg.Topics.Aggregations[:], func(t string) bool { return f.cursor.hasRead(t, facts.Starts) })
+	f.wasAway = false
 	f.cursor.becomeWaiting()
 	f.monitor.Forget()
 	f.progress = progress{}
@@ -94,10 +102,13 @@ func (f *Feed) begin(ctx context.Context, facts *resume.Facts, compare comparer)
 		}
 	}
 	f.beginCounts(facts, o)
-	if !keeps {
-		o.history = f.History().Successor(nil, &o.History)
-		f.replaceHistory(o)
+	if keeps {
+		emptied := f.finalsOf(facts.Ends)
+		maps.DeleteFunc(emptied, func(at kclient.Partition, end int64) bool { return facts.Starts[at] != end })
+		return f.skipExpired(emptied)
 	}
+	o.history = f.History().Successor(nil, &o.History)
+	f.replaceHistory(o)
 	return nil
 }
 

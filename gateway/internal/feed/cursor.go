@@ -65,6 +65,16 @@ func (c *cursor) isReading(now resume.Layout, names []string) bool {
 	return c.phase != waiting && !slices.ContainsFunc(names, func(n string) bool { return c.layout[n].ID != now[n].ID })
 }
 
+// hasRead reports whether all records of a topic before the given offsets have been read.
+func (c *cursor) hasRead(topic string, before kclient.Offsets) bool {
+	for at, offset := range before {
+		if at.Topic == topic && c.next[at] < offset {
+			return false
+		}
+	}
+	return true
+}
+
 // hasAll reports whether the counts and the history have caught up, and lack no old record.
 func (c *cursor) hasAll() bool {
 	return c.phase == live && len(c.missed) == 0 && c.older == nil && c.beforeGap == nil

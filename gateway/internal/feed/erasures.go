@@ -8,6 +8,13 @@ import (
 	"distributed-counter/likes"
 )
 
+// noteAbsence makes a feed that was cut off or suspended begin as after a restart, which finds the erasures that it has
+// missed. It returns errBeginAgain.
+func (f *Feed) noteAbsence() error {
+	f.wasAway = true
+	return errBeginAgain
+}
+
 // inferErasures removes the videos whose tombstones have expired unread from the history, if that is still to do. The
 // counts must have caught up: they come from a compacted topic, which lacks just the erased videos.
 func (f *Feed) inferErasures() error {

@@ -33,6 +33,7 @@ type Feed struct {
 	backfill backfill
 	progress progress
 	refill   refill
+	wasAway  bool // the next session must not simply read on
 }
 
 // New returns a Feed. It holds no counts until Run has read some.

@@ -32,7 +32,9 @@ func (s *session) poll(ctx context.Context) error {
 			return err
 		}
 		s.throttle()
-		s.takeNews()
+		if err := s.takeNews(); err != nil {
+			return err
+		}
 		if err := s.upkeep(); err != nil {
 			return err
 		}
@@ -134,6 +136,9 @@ func (s *session) takeTurn() (err error) {
 
 // take takes the next records of a partition.
 func (f *Feed) take(b batch) error {
+	if f.cursor.phase == live && b.at.Topic != f.cfg.Topics.Live && b.showsAbsence(f.cursor.next[b.at], time.Now()) {
+		return f.noteAbsence()
+	}
 	u := toCounts | toHistory
 	if f.cursor.phase == live {
 		u |= toAudience
@@ -168,20 +173,24 @@ func (f *Feed) passOn() {
 }
 
 // takeNews takes what the session's other goroutines have found.
-func (s *session) takeNews() {
+func (s *session) takeNews() error {
 	select {
 	case o := <-s.opened:
 		s.attach(o)
 	case ends := <-s.emptied:
 		if !s.hasBacklog() { // or else the records may be here
-			s.skipExpired(ends)
+			return s.skipExpired(ends)
 		}
 	default:
 	}
+	return nil
 }
 
 // skipExpired stops waiting for the records before the ends of partitions that have none.
-func (f *Feed) skipExpired(ends kclient.Offsets) {
+func (f *Feed) skipExpired(ends kclient.Offsets) error {
+	if f.cursor.phase == live && !f.cursor.next.Cover(ends) {
+		return f.noteAbsence()
+	}
 	kept, now := f.cursor.kept(), time.Now()
 	for at, end := range ends {
 		if next, is := kept[at]; !is || next >= end {
@@ -194,6 +203,7 @@ func (f *Feed) skipExpired(ends kclient.Offsets) {
 		}
 	}
 	f.cursor.publish()
+	return nil
 }
 
 // throttle keeps the backlog bounded. The client fetches again before it is empty, since a fetch takes time.
