@@ -35,7 +35,7 @@ var interferences = []interference{
 	{"cut-power", (*world).cutPower, true},
 	{"elect-unclean", (*world).electUnclean, true},
 	{"resize", (*world).resize, true},
-	{"erase", (*world).erase, true},
+	{"erase", (*world).eraseWhileAway, true},
 	// These must stay last, since randomPlan picks them separately.
 	{alterTopics, (*world).alterTopics, false},
 	{outage, (*world).outlastRetention, false},

@@ -74,6 +74,7 @@
 //     open for a while and are then committed or aborted
 //   - strangers write hostile batches. Such a record batch is too large once decompressed, is not
 //     compressed in the way that its header states, has an unknown codec, or is damaged
+//   - compaction removes replaced and aborted records within seconds, also under a reader, and leaves empty batches
 //   - the clocks of the broker and of the processors are wrong by up to a minute
 //   - each message to or from the broker takes up to a second
 //   - memory is too small for the videos of a window, bandwidth is low, disks are slow
@@ -89,7 +90,9 @@
 // Then at most one of these things happens in a random world:
 //
 //   - an administrator changes the settings of topics, resizes the counter, moves the counter
-//     to copies of its topics, erases videos, or deletes a topic, some records or the consumer groups
+//     to copies of its topics, or deletes a topic, some records or the consumer groups
+//   - videos are erased while a processor is away with its disks. It returns once the tombstones have expired,
+//     and with them the markers of transactions that have no record left
 //   - several topics lose their newest records: in a power cut while the processors are
 //     stopped, or in an unclean leader election while the processors run
 //   - something holds up counting
@@ -196,7 +199,7 @@
 // All goroutines of a world have the same fake time. A clock that is wrong is
 // always wrong by the same amount. kfake cannot shorten a partition while it runs,
 // so an unclean election restarts all brokers. A partition loses either all of a
-// transaction's records or none of them.
+// transaction's records or none of them. Nothing is compacted in a world whose partitions lose their ends.
 //
 // Strangers never write a batch with fewer records than its header states. Only the ingestion topic gets damaged
 // batches. The tests in processor and in chaos cover the cases that are left out here.

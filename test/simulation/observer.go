@@ -124,7 +124,7 @@ func (o *observer) see(r *kgo.Record) {
 	case r.Attrs.IsControl():
 		s.outcome = marker
 		end := aborted
-		if len(r.Key) >= 4 && binary.BigEndian.Uint16(r.Key[2:]) == 1 {
+		if isCommit(r) {
 			end = committed
 		}
 		if end == aborted && len(h.open[r.ProducerID]) > 0 {
@@ -139,6 +139,11 @@ func (o *observer) see(r *kgo.Record) {
 	default:
 		s.outcome, s.settled = committed, s.at
 	}
+}
+
+// isCommit reports whether a marker ends its transaction with a commit.
+func isCommit(marker *kgo.Record) bool {
+	return len(marker.Key) >= 4 && binary.BigEndian.Uint16(marker.Key[2:]) == 1
 }
 
 // setAside stops observing a topic that is being deleted, and keeps the topic's records.

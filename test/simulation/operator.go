@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 )
 
@@ -135,8 +136,45 @@ func (w *world) useLogPartitions(n int) {
 	}
 }
 
-// erase erases some videos while they are liked and counted.
-func (w *world) erase(rng random) {
+// sleeper is a video that is liked only long before its erasure, and long after it. No newer record takes the place
+// of its tombstone.
+const sleeper = "sleeper"
+
+func (w *world) prepareErasure() {
+	if slices.Contains(w.plan.interferences, "erase") {
+		w.crowd.put(0, sleeper, time.Now())
+	}
+}
+
+// eraseWhileAway erases videos while a processor is away with its disks. It returns after the tombstones have expired,
+// and leads all partitions for a while.
+func (w *world) eraseWhileAway(rng random) {
+	partition := likes.Partition([]byte(sleeper), w.plan.repartitionPartitions)
+	keepers := slices.DeleteFunc(w.running(), func(l *life) bool { return !l.hasOpen(partition) })
+	if len(keepers) == 0 || len(w.running()) < 2 {
+		w.addViolation("no processor can go away with the store of partition %d", partition)
+		return
+	}
+	away := pick(rng, keepers).h
+	if rng.oneIn(2) {
+		away.stop()
+	} else {
+		away.kill(restart{})
+	}
+	w.erase(rng, sleeper)
+	time.Sleep(2*compactionLag + w.plan.slack())
+	w.clean(true)
+	for _, l := range w.running() {
+		l.h.stop()
+	}
+	w.counters.add("processors that were away during an erasure")
+	away.start()
+	w.crowd.put(0, sleeper, time.Now())
+	time.Sleep(5*time.Second + w.plan.start())
+}
+
+// erase erases some videos while they are liked and counted, and the given ones.
+func (w *world) erase(rng random, also ...string) {
 	var videos []string
 	w.crowd.mu.Lock()
 	for v := range w.crowd.acked {
@@ -144,7 +182,7 @@ func (w *world) erase(rng random) {
 	}
 	w.crowd.mu.Unlock()
 	slices.Sort(videos) // a seed must always pick the same videos, but the order of a map is random
-	videos = videos[:1+rng.IntN(len(videos))]
+	videos = append(videos[:1+rng.IntN(len(videos))], also...)
 	_ = w.operate(rng, fmt.Sprintf("erase %q", videos), func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		return f.Erase(ctx, videos, func(fleet.Erasure) {})
 	})

@@ -29,6 +29,7 @@ type plan struct {
 	diskDelay                                         time.Duration
 	gateways, viewers                                 int
 	moveEvery, cutEvery, hostileEvery                 time.Duration
+	cleanEvery                                        time.Duration
 	interferences                                     []string // what an administrator does after the faults
 	holdUps                                           []string // what holds up counting after the interferences
 
@@ -79,6 +80,7 @@ func (p *plan) fields() []planField {
 		{"move-every", &p.moveEvery, "average time between moves of partition leaders; 0s means no moves"},
 		{"cut-every", &p.cutEvery, "average time between cuts of the link from a processor to one broker; 0s means no cuts"},
 		{"hostile-every", &p.hostileEvery, "time between two batches that cannot be read, on average; with 0s, there are none"},
+		{"clean-every", &p.cleanEvery, "time between two compactions while faults strike, on average; with 0s, there are none"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
 		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(slices.Concat(holdUps, viewerHoldUps)), " ")},
 		{"likers", &p.likers, "signed-in viewers who send intents; with 0, the stage VIEWER is off"},
@@ -226,6 +228,9 @@ func randomPlan(seed uint64) plan {
 	plain := p.gateways == 0 && len(p.interferences) == 0 && len(p.holdUps) == 0 && p.latency < 50*time.Millisecond
 	if plain && w.rand(alterTopics, 0).oneIn(2) {
 		p.interferences = []string{alterTopics}
+		if w.rand("erasure", 0).oneIn(2) { // erasing is routine, so it comes more often than the other interferences
+			p.interferences, p.skew = []string{"erase"}, 0
+		}
 	}
 	if seed%16 == 3 {
 		p.widen()
@@ -234,6 +239,7 @@ func randomPlan(seed uint64) plan {
 	if seed%4 == 1 && p.latency < 50*time.Millisecond {
 		p.batchBytes = smallBatch
 	}
+	p.cleanEvery = pick(w.rand("cleaning", 0), []time.Duration{0, 2 * time.Second, 10 * time.Second})
 	p.trimSoon(w.rand("retention", 0))
 	return p
 }

@@ -29,6 +29,8 @@ var (
 		"errors that the broker returned", "leaders that moved", "cut links", "unclean elections",
 		"frames on a narrow link", "worlds with a far broker", "worlds with a wrong clock", "hold-ups",
 		"interferences of an administrator", "outages longer than the retention", "trimmed records",
+		"fetches of compacted records", "tombstones that expired", "markers that expired",
+		"processors that were away during an erasure",
 		"strangers", "hostile batches", "floods",
 		// likes
 		"likes acknowledged", "likes sent with a key", "late likes", "likes without a response", "likes taken back",

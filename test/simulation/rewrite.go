@@ -55,8 +55,11 @@ func parseRecords(raw []byte) (kmsg.RecordBatch, []kmsg.Record) {
 	if err := batch.ReadFrom(raw); err != nil {
 		panic("simulation: a batch cannot be parsed: " + err.Error())
 	}
-	records := make([]kmsg.Record, batch.NumRecords)
-	rest := batch.Records
+	return batch, decodeRecords(batch.Records, batch.NumRecords)
+}
+
+func decodeRecords(rest []byte, n int32) []kmsg.Record {
+	records := make([]kmsg.Record, n)
 	for i := range records {
 		length, n := kbin.Varint(rest)
 		size := n + int(length)
@@ -65,7 +68,7 @@ func parseRecords(raw []byte) (kmsg.RecordBatch, []kmsg.Record) {
 		}
 		rest = rest[size:]
 	}
-	return batch, records
+	return records
 }
 
 func encodeRecords(batch kmsg.RecordBatch, records []kmsg.Record) []byte {

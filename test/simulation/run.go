@@ -25,6 +25,7 @@ func (w *world) runChaos() []string {
 	}
 	time.Sleep(5*time.Second + w.plan.farStart())
 	w.prepareChores()
+	w.prepareErasure()
 	w.limitBatches(w.plan.batchBytes)
 	ctx, stop := context.WithCancel(context.Background())
 	var liking sync.WaitGroup
@@ -37,6 +38,7 @@ func (w *world) runChaos() []string {
 	others.Go(w.moveLeaders)
 	others.Go(w.cutLinks)
 	others.Go(w.sendHostileBatches)
+	others.Go(w.cleanUnderFaults)
 	others.Go(w.fillDisk)
 	others.Go(w.floodLikes)
 	others.Go(w.tryChores)
@@ -91,6 +93,9 @@ func (w *world) stopAndJudge() []string {
 	w.checkTrimmed()
 	w.calmSince.Store(nil)
 	w.stopProcessors()
+	if w.plan.cleanEvery > 0 {
+		w.clean(true) // the new gateway and the new processor come a week later
+	}
 	w.compareGateways()
 	w.compareStores()
 	return w.judge()

@@ -79,10 +79,13 @@ func (w *world) leaders() (n int) {
 	return n
 }
 
-func (l *life) leads() bool {
+func (l *life) leads() bool { return l.hasOpen(0) }
+
+// hasOpen reports whether the processor has the store of a partition open.
+func (l *life) hasOpen(partition int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.open[0] != nil
+	return l.open[partition] != nil
 }
 
 // want fails the test unless the final count of the window s equals c.

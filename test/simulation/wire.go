@@ -25,6 +25,7 @@ type wire struct {
 	net       *kfake.VirtualNetwork
 	mutate    func(f *frame)               // changes requests in flight; for mutation tests
 	spoil     func(response []byte)        // changes responses in flight; may be nil
+	compact   func(f *frame, v int16)      // changes the responses to fetches, which have the version v
 	clock     skewed                       // changes the timestamps in responses
 	transfer  func(f *frame) time.Duration // returns how long it takes to send a frame of f's size
 	distance  func() time.Duration         // returns the travel time of bytes (see nearLatency); may be nil
@@ -93,6 +94,7 @@ type link struct {
 	near, far net.Conn // the connection to the process, and the connection to the broker
 	once      sync.Once
 	produces  sync.Map // the version of each unanswered Produce request, by correlation id
+	fetches   sync.Map // likewise, of each Fetch request
 
 	mu    sync.Mutex         // guards fired
 	fired map[int32]*trigger // triggers that wait for a response, by correlation id
@@ -222,6 +224,9 @@ func (l *link) ask(f *frame) bool {
 	if f.key == kmsg.Produce.Int16() {
 		l.produces.Store(f.corr, f.version)
 	}
+	if f.key == kmsg.Fetch.Int16() {
+		l.fetches.Store(f.corr, f.version)
+	}
 	t := l.w.triggerFor(f)
 	if t != nil && !t.after {
 		t.fire()
@@ -248,6 +253,9 @@ func (l *link) answer(f *frame) bool {
 	corr := int32(binary.BigEndian.Uint32(f.raw[4:]))
 	if version, ok := l.produces.LoadAndDelete(corr); ok && l.w.throttled.Load() {
 		throttle(f, version.(int16))
+	}
+	if version, ok := l.fetches.LoadAndDelete(corr); ok {
+		l.w.compact(f, version.(int16))
 	}
 	l.w.clock.shift(f.raw)
 	if l.w.spoil != nil {

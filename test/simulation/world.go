@@ -32,6 +32,7 @@ type world struct {
 	cluster    *kfake.Cluster
 	keeper     *keepalive.Keeper
 	epochs     epochs
+	cleaner    cleaner
 	disk       string          // the broker's data folder, or "" if it has none
 	cfg        pipeline.Config // the configuration that all processors share; each adds its own fields
 	topics     likes.Topics
@@ -154,7 +155,8 @@ func (w *world) newWire() *wire { return w.newWireWith(w.plan.latency) }
 
 // newWireWith returns a wire that delays each message by a random time, up to the given latency.
 func (w *world) newWireWith(latency time.Duration) *wire {
-	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool), silenced: make(map[string]chan struct{})}
+	wire := &wire{net: &w.net, transfer: w.transferTime, compact: w.hideRemoved,
+		links: make(map[*link]bool), silenced: make(map[string]chan struct{})}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if latency > 0 {
