@@ -120,3 +120,25 @@ func TestStoreThatMissedAnErasureMayBeTheLastCopy(t *testing.T) {
 		})
 	})
 }
+
+func TestLostTombstoneIsWrittenAgain(t *testing.T) {
+	race.SkipShort(t)
+	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
+		topic := s.Cfg.Topics.Changelog
+		batches := 0
+		s.Read(topic, func(r *kgo.Record) {
+			if string(r.Key) != "cat" { // a barrier or a position, which ends a batch that a marker follows
+				batches += 2
+			}
+		})
+		eraseCat(s, d, schema.ErasedMarker())
+		s.Start()
+		s.Stop()
+		s.Truncate(topic, 0, batches)
+		s.Start()
+		s.Stop()
+		s.WantLine("the changelog is complete again", 1)
+		s.Cfg.Stores = new(pipelinetest.Disks)
+		likeAgain(s, 3)
+	})
+}

@@ -6,10 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/procedure"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -98,9 +101,9 @@ func (t *countTask) complete(ctx context.Context, r *restored, head state.Head, 
 }
 
 // rewrite copies videos from the store to the changelog. It copies every video that has counts
-// in the given pane or in a later one. Then it writes the store's position. If
-// the copy takes several transactions, each transaction except the last writes a position that is marked as
-// incomplete, so that no other processor starts from incomplete counts.
+// in the given pane or in a later one, after the tombstones that the changelog has lost. Then it writes the store's
+// position. If the copy takes several transactions, each transaction except the last writes a position that is marked
+// as incomplete, so that no other processor starts from incomplete counts.
 func (t *countTask) rewrite(
 	ctx context.Context, r *restored, head state.Head, since likes.Pane,
 ) (written int, err error) {
@@ -123,6 +126,28 @@ func (t *countTask) rewrite(
 		records = nil
 		return last, err
 	}
+	add := func(rec *kgo.Record) error {
+		if len(records) >= t.Size.Records() {
+			last, err := commit(incomplete)
+			if err != nil {
+				return err
+			}
+			next := last.Offset + 1
+			t.Progress.NoteRestore(topic, next, next, next)
+		}
+		rec.Topic, rec.Partition = topic, t.Partition
+		records = append(records, rec)
+		return nil
+	}
+	erased, err := t.findErased(ctx, r.store, &pos)
+	if err != nil {
+		return 0, err
+	}
+	for _, id := range erased {
+		if err := add(schema.Tombstone(id, pos.Unpublished([]byte(id)).Start(pos.Pane))); err != nil {
+			return 0, err
+		}
+	}
 	for after, more := "", true; more; {
 		page, err := r.store.List(after, restoreBatch)
 		if err != nil {
@@ -134,17 +159,9 @@ func (t *countTask) rewrite(
 			if page[i].Video.Last() < since {
 				continue
 			}
-			if len(records) >= t.Size.Records() {
-				last, err := commit(incomplete)
-				if err != nil {
-					return written, err
-				}
-				next := last.Offset + 1
-				t.Progress.NoteRestore(topic, next, next, next)
+			if err := add(&kgo.Record{Key: []byte(after), Value: page[i].Video.Append(nil)}); err != nil {
+				return written, err
 			}
-			records = append(records, &kgo.Record{
-				Topic: topic, Partition: t.Partition, Key: []byte(after), Value: page[i].Video.Append(nil),
-			})
 			written++
 		}
 	}
@@ -160,6 +177,33 @@ func (t *countTask) rewrite(
 		return written, err
 	}
 	return written, t.takePosition(ctx, r, pos)
+}
+
+// findErased returns the videos that the changelog has counts of, but not the store, which is ahead of it.
+func (t *countTask) findErased(ctx context.Context, store state.Store, pos *window.Position) ([]string, error) {
+	if pos.Imports.Steps == 0 { // nothing was ever erased
+		return nil, nil
+	}
+	topic := t.Topics.Changelog
+	start, end, err := t.Kafka.Bounds(ctx, topic, t.Partition)
+	if err != nil {
+		return nil, err
+	}
+	erased := make(map[string]bool)
+	err = t.Kafka.Ranges(ctx, topic, t.Partition)(start, end, func(rec *kgo.Record) error {
+		t.Progress.NoteRestore(topic, start, rec.Offset+1, end)
+		_, notCounts := window.ParseVideo(rec.Value)
+		if isVideo := notCounts == nil && likes.CheckVideoID(rec.Key) == nil && task.HasData(rec); !isVideo {
+			return nil
+		}
+		var stored [1]window.Video
+		err := store.Videos([]string{string(rec.Key)}, stored[:])
+		if err == nil && !stored[0].Published() {
+			erased[string(rec.Key)] = true
+		}
+		return err
+	})
+	return slices.Sorted(maps.Keys(erased)), err
 }
 
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
