@@ -30,6 +30,9 @@ const (
 	progressEvery = 10 * time.Second
 )
 
+// errWasAway ends the attempt of a standby that was suspended for days. The next one finds that the store is too old.
+var errWasAway = errors.New("the standby has not followed the changelog for so long that it may have missed removals")
+
 // follower is the only writer of a store: in a restore, in a standby and in the leader. It applies rows together with
 // the position that ends their transaction. Compaction removes old positions, so rows before the changelog's last
 // position may also be applied without one. Nobody reads such a store, and its head has no position.
@@ -177,6 +180,9 @@ func (f *follower) run(ctx context.Context, sub *fetch.Subscription, goal health
 	for {
 		reached := f.Standby.Next.Load() >= goal.Offset
 		if reached {
+			if goal.Time.Sub(time.UnixMilli(f.head.Current)) > oldestStore {
+				return errWasAway
+			}
 			f.head.Current = max(f.head.Current, goal.Time.UnixMilli())
 			if !f.Standby.Current.Swap(true) {
 				f.Log.Info("the standby is current: it can lead at once")
