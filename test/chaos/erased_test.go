@@ -153,7 +153,7 @@ func (r *readers) windows(video string) (n int) {
 
 // total returns a video's total at the gateway, or -1.
 func (r *readers) total(video string) int {
-	resp, err := http.Get("http://" + r.addr + "/videos/" + video + "/likes") //nolint:noctx // the test has a deadline
+	resp, err := http.Get("http://" + r.addr + "/videos/" + video + "/likes")
 	if err != nil {
 		return -1
 	}

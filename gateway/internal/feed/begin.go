@@ -75,8 +75,9 @@ func (f *Feed) begin(ctx context.Context, facts *resume.Facts, compare comparer)
 		f.setUnready("reading counts")
 		f.saver.save()
 	}
-	keeps := f.saver.holds == nothing && f.cursor.isReading(facts.Layout, f.cfg.Topics.Aggregations[:]) &&
-		slices.ContainsFunc(f.cfg.Topics.Aggregations[:], func(t string) bool { return f.cursor.hasRead(t, facts.Starts) })
+	finals := f.cfg.Topics.Aggregations[:]
+	keeps := f.saver.holds == nothing && f.cursor.isReading(facts.Layout, finals) &&
+		slices.ContainsFunc(finals, func(t string) bool { return f.cursor.hasRead(t, facts.Starts) })
 	f.wasAway = false
 	f.cursor.becomeWaiting()
 	f.monitor.Forget()

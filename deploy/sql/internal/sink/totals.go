@@ -17,7 +17,8 @@ func totals(topics likes.Topics) mirror {
 		index:  &index{name: "likes_totals_total", on: "likes_totals (total)", forRanges: true},
 		// After more than a week, the tombstones among the final counts have expired too.
 		erase: func(videos string, until time.Time) string {
-			return "DELETE FROM likes WHERE window_end <= " + quote(timestamp(until)) + " AND video IN (" + videos + ");\n"
+			end := quote(timestamp(until))
+			return "DELETE FROM likes WHERE window_end <= " + end + " AND video IN (" + videos + ");\n"
 		},
 		row: func(r *kgo.Record, _ int) (key, values []string, err error) {
 			if err := likes.CheckVideoID(r.Key); err != nil {
