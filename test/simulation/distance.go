@@ -35,6 +35,16 @@ func (p *plan) farStart() time.Duration {
 	return p.start()
 }
 
+// farProbes returns how much longer a publication may take if the broker is far away. Each transaction has a long
+// overhead there, which COUNT measures with up to two probes between the chunks. Running counts follow each probe, so
+// that makes four more transactions, as many as [plan.slack] allows for.
+func (p *plan) farProbes() time.Duration {
+	if p.latency <= nearLatency {
+		return 0
+	}
+	return p.slack()
+}
+
 // farRestore returns how much longer the restart of a task may take if the broker is far away.
 func (p *plan) farRestore() time.Duration {
 	d := p.farStart() / 4

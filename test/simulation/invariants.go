@@ -123,7 +123,7 @@ func (j *judge) finals() map[span]count {
 			}
 			// The deadline also applies to a count with late likes, because a late like is
 			// counted in a window that was still open when the like arrived.
-			latest := f.End.Add(p.grace + p.idle + 2*time.Second + p.slack())
+			latest := f.End.Add(p.grace + p.idle + 2*time.Second + p.slack() + p.farProbes())
 			settled := r.settled.Add(p.skew)
 			if !j.calm.IsZero() && f.End.After(j.calm.Add(p.skew)) && settled.After(latest) {
 				j.addViolation("I4: %s came %v too late, in calm times", r.Value, settled.Sub(latest))
