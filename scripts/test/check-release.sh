@@ -13,7 +13,7 @@ on_three_brokers=(TestMovedLeaders TestLeaders TestTrimOnThreeBrokers TestHoldUp
   TestBrokersDiskFull TestRemediesOnThreeBrokers TestReplaceBroker)
 pieces=()
 for ((first = 1; first <= seeds; first += seeds_in_a_piece)); do pieces+=("seeds-$first"); done
-pieces+=("${upgrades[@]}" "${on_three_brokers[@]}")
+pieces+=("${upgrades[@]}" "${on_three_brokers[@]}" TestErasedWhileAway)
 
 # fingerprint prints a checksum of what the pieces compile and start.
 fingerprint() {

@@ -125,7 +125,7 @@ func (c *crowd) intend(ctx context.Context, rng random) {
 			case x < 98 && c.w.healed.Load(): // so that a repair lasts
 			case x < 98:
 				c.send(to, pairs.Intent{Op: pick(rng, []pairs.Op{pairs.Close, pairs.Open, pairs.Open}), Video: doomed})
-			default: // an import of release bbed283f, which starts over now and then
+			default: // an import of release 0.3.0, which starts over now and then
 				rows := []pairs.Row{{Viewer: in.Viewer, Video: in.Video, At: 1}, {Viewer: in.Viewer, Video: viral, At: 2}}
 				c.send(to, pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Seq: parcels[to], Rows: rows}})
 				parcels[to] = (parcels[to] + 1) % int64(2+rng.IntN(8))

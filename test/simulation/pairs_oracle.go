@@ -26,7 +26,7 @@ type pairOracle struct {
 	closed  map[string]bool
 	removed map[pair]bool  // what its liker has ever taken back; without a video, an erased liker
 	latest  map[pair]int64 // when the latest click, or without a video the latest erasure, was sent
-	parcels int64          // of the only import of release bbed283f
+	parcels int64          // of the only import of release 0.3.0
 
 	sums     map[sumKey]int64  // all that VIEWER has to write
 	owed     map[sumKey]int64  // the same, less what the judge has found; no entry is 0
@@ -213,7 +213,7 @@ func (o *pairOracle) wasRemoved(who, video string) bool {
 	return o.removed[pair{who, video}] || o.removed[pair{who, ""}]
 }
 
-// addOldParcel applies a parcel of release bbed283f: the import's id, the parcel's number, a flag, and the pairs.
+// addOldParcel applies a parcel of release 0.3.0: the import's id, the parcel's number, a flag, and the pairs.
 func (o *pairOracle) addOldParcel(r *seen) {
 	if int64(binary.BigEndian.Uint64(r.Value[1+16:])) != o.parcels {
 		return
