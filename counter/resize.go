@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -73,7 +74,7 @@ func (c *console) resize(ctx context.Context, partitions int, yes bool) error {
 	defer end()
 	r, err := resize.Open(resize.Config{
 		Brokers: c.settings.Brokers, Kafka: f.Kafka, Topics: c.settings.Topics, Group: c.settings.Group,
-		User: c.user(), Fence: f.Fence, Progress: show,
+		User: c.user(), Fence: f.Fence, Progress: show, Log: slog.New(slog.NewTextHandler(c.err, nil)),
 	})
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +31,8 @@ type Config struct {
 	Fence func(ctx context.Context, id string) error
 	// Progress is called with the number of records read so far, and the total number to read. It may be nil.
 	Progress func(done, all int64)
+	// Log gets a warning if the brokers refuse a setting that a topic had. Nil means the default logger.
+	Log *slog.Logger
 }
 
 // Resizer changes the number of repartition partitions.

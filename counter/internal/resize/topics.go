@@ -1,9 +1,11 @@
 package resize
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strconv"
 	"time"
@@ -14,6 +16,7 @@ import (
 
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
@@ -65,20 +68,14 @@ const deletePatience = 30 * time.Second
 
 // createTopic creates a topic, and returns its identity.
 func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window.TopicID, error) {
-	settings := make(map[string]*string)
-	for key, value := range t.Settings {
-		settings[key] = &value
-	}
+	s := schema.Topic{Name: name, Partitions: t.Partitions, Copies: t.Copies, State: true, Settings: t.Settings}
 	for began := time.Now(); ; {
-		created, err := r.admin.CreateTopic(ctx, int32(t.Partitions), int16(t.Copies), settings, name)
-		if err == nil {
-			return created.ID, nil
-		}
+		id, err := s.Create(ctx, r.admin, cmp.Or(r.cfg.Log, slog.Default()))
 		if !errors.Is(err, kerr.TopicAlreadyExists) || time.Since(began) > deletePatience {
-			return created.ID, fmt.Errorf("create topic %s: %w %s", name, err, created.ErrMessage)
+			return id, err
 		}
 		if !wait.Sleep(ctx, 100*time.Millisecond) {
-			return created.ID, ctx.Err()
+			return id, ctx.Err()
 		}
 	}
 }

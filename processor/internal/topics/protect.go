@@ -60,7 +60,7 @@ func (t *Set) takeOverDeletion(ctx context.Context, topic kadm.ResourceConfig, m
 	}
 	err := t.DeleteRecords(ctx, topic.Name, 0, 0)
 	if err == nil {
-		if err = t.alter(ctx, topic, schema.ByAge, mark); refusesSettings(err) {
+		if err = t.alter(ctx, topic, schema.ByAge, mark); schema.RefusesSettings(err) {
 			t.obstacles.Store(topic.Name, obstacle{schema.Policy, time.Now()})
 			t.NoteRefusal(topic.Name, false)
 			return
