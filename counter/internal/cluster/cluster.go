@@ -165,7 +165,7 @@ type Config struct {
 	// TransactionTimeout is the timeout that the processors use. If a transaction stays open
 	// for longer, it must belong to a program other than a processor.
 	TransactionTimeout time.Duration
-	// EraserInterval is the least time between two rounds of the eraser. Zero means three minutes.
+	// EraserInterval is how long the eraser rests after a round. Zero means three minutes.
 	EraserInterval time.Duration
 	// CommitInterval is that of the processors. Only the speed of an import depends on it.
 	CommitInterval time.Duration

@@ -50,12 +50,21 @@ func NewProducer(ctx context.Context, client []kgo.Opt, id string, timeout time.
 // Commit writes records in one transaction, uncompressed. After an error, the outcome is unknown, and all
 // later calls fail.
 func (p *Producer) Commit(ctx context.Context, records ...*kgo.Record) error {
-	var all transaction.Records
+	return p.txn.Commit(ctx, p.encode(records))
+}
+
+// Write begins a transaction with records. The next call of [Producer.Commit] ends it.
+func (p *Producer) Write(ctx context.Context, records ...*kgo.Record) error {
+	return p.txn.Write(ctx, p.encode(records))
+}
+
+func (p *Producer) encode(records []*kgo.Record) *transaction.Records {
+	all := new(transaction.Records)
 	all.Reset(time.Now(), p.limit)
 	for _, r := range records {
 		all.To(r.Topic, r.Partition).AddRecord(r)
 	}
-	return p.txn.Commit(ctx, &all)
+	return all
 }
 
 func (p *Producer) limit(topic string) int32 {

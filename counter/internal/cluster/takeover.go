@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
@@ -16,26 +16,25 @@ import (
 
 // Bounds of a takeover.
 const (
-	// takeovers is the maximum number of attempts. Each attempt fences a processor's task. That task
-	// restarts within a tenth of a second and takes its transactional id back, so the attempt can fail.
-	takeovers      = 20
-	takeoverPause  = 250 * time.Millisecond
-	takeoverWithin = 10 * time.Second // bounds each transaction
+	// takeovers is the maximum number of attempts. An attempt fails if the task begins again meanwhile.
+	takeovers     = 20
+	takeoverPause = 250 * time.Millisecond
 )
 
 // TakeOver writes records in one transaction. It uses the transactional id of the
 // COUNT task that owns a repartition partition. If the task is running, takeOver fences
 // it; the task then starts again, and reads these records. The given function supplies the
 // records. It is called in each attempt, after the task has been fenced. A failed attempt may have committed,
-// so writing them twice must do no harm.
+// so writing them twice must do no harm. They must be few: the task counts nothing meanwhile, and waits no longer than
+// [schema.RequestWithin].
 func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := window.TransactionalID(c.Topics.Changelog, partition)
 	var err error
 	began := time.Now()
 	for range takeovers {
-		err = c.tryTakeOver(ctx, id, records)
+		err = c.tryTakeOver(ctx, id, partition, records)
 		restarting := errors.Is(err, errTooSlow) && time.Since(began) < RequestTimeout
-		if !fenced(err) && !restarting {
+		if !transaction.Fenced(err) && !restarting {
 			break
 		}
 		if !wait.Sleep(ctx, takeoverPause) {
@@ -48,36 +47,34 @@ func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() 
 	return nil
 }
 
-// fenced reports whether a transaction may have failed because another producer had
-// taken over its transactional id.
-func fenced(err error) bool {
-	for _, e := range []error{
-		kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping,
-		kerr.ConcurrentTransactions, kerr.TransactionAbortable, kerr.UnknownProducerID,
-		kerr.UnknownServerError, // Kafka's answer to a commit that arrives while it is fencing the producer
-	} {
-		if errors.Is(err, e) {
-			return true
-		}
-	}
-	return false
-}
-
-func (c *Cluster) tryTakeOver(ctx context.Context, id string, plan func() ([]*kgo.Record, error)) error {
+func (c *Cluster) tryTakeOver(
+	ctx context.Context, id string, partition int32, plan func() ([]*kgo.Record, error),
+) error {
 	fencing, cancel := context.WithTimeout(ctx, FencePatience)
 	defer cancel()
-	p, err := NewProducer(fencing, c.Options(), id, takeoverWithin)
+	p, err := NewProducer(fencing, c.Options(), id, schema.RequestWithin)
 	if err != nil {
 		return err
 	}
 	defer p.Close()
-	records, err := plan()
-	if err != nil {
+	// The open transaction tells the fenced task to wait, however long the plan and its records take on this link.
+	barrier := &kgo.Record{Topic: c.Topics.Changelog, Partition: partition, Key: []byte(window.BarrierKey)}
+	if err := inTime(ctx, p.Write, barrier); err != nil {
 		return err
 	}
-	ctx, cancel = context.WithTimeout(ctx, takeoverWithin)
+	records, err := plan()
+	if err != nil {
+		_ = inTime(ctx, p.Commit) // otherwise the task waits until the transaction times out
+		return err
+	}
+	return inTime(ctx, p.Commit, records...)
+}
+
+// inTime bounds a write of a takeover.
+func inTime(ctx context.Context, write func(context.Context, ...*kgo.Record) error, records ...*kgo.Record) error {
+	ctx, cancel := context.WithTimeout(ctx, schema.RequestWithin)
 	defer cancel()
-	err = p.Commit(ctx, records...)
+	err := write(ctx, records...)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%w: %w", errTooSlow, err)
 	}

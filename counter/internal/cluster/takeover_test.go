@@ -43,7 +43,11 @@ func TestTakeOverAfterAFailedCommit(t *testing.T) {
 				})
 				reader := kafka.Client(kgo.ConsumeTopics(topics.Changelog),
 					kgo.FetchIsolationLevel(kgo.ReadCommitted()), kafkatest.ShortFetches())
-				kafkatest.Poll(t, reader, time.Second, func(*kgo.Record) { written++ })
+				kafkatest.Poll(t, reader, time.Second, func(r *kgo.Record) {
+					if string(r.Key) == "cat" {
+						written++
+					}
+				})
 				if !errors.Is(err, tt.want) || attempts != tt.attempts || written != tt.written {
 					t.Errorf("got %v and %d records after %d attempts, want %v and %d after %d",
 						err, written, attempts, tt.want, tt.written, tt.attempts)

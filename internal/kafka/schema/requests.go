@@ -20,6 +20,14 @@ var (
 	ResendKey = []byte{0, 'a'}
 )
 
+// RequestWithin bounds the transaction of a request. The fenced task waits that long for its end.
+const RequestWithin = 10 * time.Second
+
+// IsRequest reports whether a key in the changelog is that of a request.
+func IsRequest(key []byte) bool {
+	return string(key) == string(ErasedKey) || string(key) == string(ResendKey)
+}
+
 // Tombstone returns the record that erases a video's likes up to the given instant. The caller sets the record's topic
 // and partition.
 func Tombstone(video string, until time.Time) *kgo.Record {

@@ -44,6 +44,7 @@ type Producer struct {
 	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
 	guard       *guard                   // nil if there is none, or if the brokers lack its requests
 	hooks       []kgo.HookProduceBatchWritten
+	open        bool          // records are written, and not committed yet
 	failed      error         // error of a failed transaction; once it is set, Commit always fails
 	roundTrip   time.Duration // see the method RoundTrip
 }
@@ -145,19 +146,26 @@ func (p *Producer) checkVersion(ctx context.Context) error {
 //
 // The records must be reset before they are used again.
 func (p *Producer) Commit(ctx context.Context, records *Records) error {
+	if err := p.Write(ctx, records); err != nil || !p.open {
+		return err
+	}
+	began := time.Now()
+	p.failed = p.end(ctx, true)
+	p.open, p.roundTrip = false, time.Since(began)
+	return p.failed
+}
+
+// Write is like [Producer.Commit], but leaves the transaction open for the next call. If that call finds a lost marker
+// in a further partition, the records so far share the outcome of that marker. So they must be of no consequence.
+func (p *Producer) Write(ctx context.Context, records *Records) error {
 	if p.failed != nil {
 		return fmt.Errorf("an earlier transaction has failed: %w", p.failed)
 	}
 	if records.Len() == 0 {
 		return nil
 	}
-	if p.failed = p.checkVersion(ctx); p.failed != nil {
-		return p.failed
-	}
-	if p.failed = p.write(ctx, records); p.failed == nil {
-		began := time.Now()
-		p.failed = p.end(ctx, true)
-		p.roundTrip = time.Since(began)
+	if p.failed = p.checkVersion(ctx); p.failed == nil {
+		p.open, p.failed = true, p.write(ctx, records)
 	}
 	return p.failed
 }

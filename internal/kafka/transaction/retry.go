@@ -72,6 +72,21 @@ func retriable(err error) bool {
 	return !errors.Is(err, kgo.ErrClientClosed) && !errors.Is(err, ErrLostEnd)
 }
 
+// Fenced reports whether a transaction may have failed because another producer had
+// taken over its transactional id.
+func Fenced(err error) bool {
+	for _, e := range []error{
+		kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping,
+		kerr.ConcurrentTransactions, kerr.TransactionAbortable, kerr.UnknownProducerID,
+		kerr.UnknownServerError, // Kafka's answer to a commit that arrives while it is fencing the producer
+	} {
+		if errors.Is(err, e) {
+			return true
+		}
+	}
+	return false
+}
+
 func unknown(err error) bool {
 	return errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.UnknownTopicID)
 }

@@ -59,7 +59,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help: "Ingestion records that were counted, but probably not as their producer meant."}, []string{"kind"}),
 		Interrupted: auto.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "likes", Name: "tasks_interrupted_total",
-			Help: "Times that a task had to begin again. A few times are normal when a broker or a processor is lost."},
+			Help: "Times that a fault made a task begin again. A few times are normal when a broker or a processor is lost."},
 			[]string{"stage"}),
 		transactions: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "transactions_total",
 			Help: "Transactions committed."}, []string{"stage"}),

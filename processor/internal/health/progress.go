@@ -176,9 +176,20 @@ func (d *Progress) Interrupted(reason error) bool {
 	fresh := d.record != noResult
 	d.failures++
 	d.failed, d.record = reason, noResult
+	d.endAttempt()
+	return fresh
+}
+
+// BeginAgain notes that the attempt has ended without a failure.
+func (d *Progress) BeginAgain() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.endAttempt()
+}
+
+func (d *Progress) endAttempt() {
 	d.MemoryFull.Set(false)
 	d.restoredAt, d.restoring = time.Time{}, restoring{}
-	return fresh
 }
 
 // Recovered reports whether, since the last call, the task has recovered from repeated failures.

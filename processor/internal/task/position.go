@@ -40,7 +40,7 @@ func (t *Task) Fence(ctx context.Context, topic string) (*commit.Producer, *kgo.
 		p.Close()
 		return nil, nil, fmt.Errorf("commit barrier: %w", err)
 	}
-	t.Fenced = time.Now()
+	t.Fenced, t.explained = time.Now(), barrier.Offset+1
 	return p, barrier, nil
 }
 

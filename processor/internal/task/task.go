@@ -54,6 +54,7 @@ type Task struct {
 	failedDeletions atomic.Int64 // in a row
 
 	fencing, Fenced time.Time // when [Task.Fence] began and finished committing its last barrier
+	explained       int64     // the offset after that barrier, or after what [Task.awaitRequest] has found since
 }
 
 // Standby records how far a standby task has read the topic that holds the stage's
@@ -110,7 +111,8 @@ func (t *Task) TakeOver() {
 // Run works until ctx is done or another process has taken over; in both cases it returns nil. If an attempt fails and
 // trying again would change nothing, run returns the error. After any other failure (an interruption), the work starts
 // over from the state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost
-// immediately. After further interruptions, it begins again at most once per AgainInterval.
+// immediately. After further interruptions, it begins again at most once per AgainInterval. A command's request, such as
+// an erasure, also makes it begin again, but is no interruption.
 func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 	t.work.Started()
 	if t.info.Trims {
@@ -130,6 +132,7 @@ func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 			err = t.work.Attempt(ctx)
 		}
 		t.Working.Store(false)
+		requested := t.awaitRequest(ctx, err)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -140,6 +143,14 @@ func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 		}
 		if stop := (*health.StopError)(nil); errors.As(err, &stop) {
 			return fmt.Errorf("stage %s, partition %d: %w", t.stage, t.Partition, err)
+		}
+		if requested {
+			t.Progress.BeginAgain()
+			t.Log.Info("the task begins again to read what a command or the eraser has written")
+			if !t.confirm(ctx, ask) {
+				return nil
+			}
+			continue
 		}
 		t.InterruptedAt.Store(time.Now().UnixMilli())
 		t.Metrics.Interrupted.WithLabelValues(t.stage).Inc()
