@@ -40,6 +40,8 @@ const (
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
 // Without a scrub, old records would be read only when a store is rebuilt from nothing. By then, there might
 // be no store left from which to repair damaged records. See docs/internals/recovery.md.
+//
+// It outlasts the attempts of its task, since a round may take longer than the time between two erasures.
 type scrub struct {
 	t        *countTask
 	requests fetch.Requests
@@ -48,16 +50,22 @@ type scrub struct {
 	next     int64                // offset of the next record to check; -1 before a round
 	end      int64                // the round ends at this offset
 	damaged  bool                 // the next record to check is damaged, so a restore would stop there
+	due      time.Time            // when it goes on
+	resumed  bool                 // the task has begun again since the field end was set
 }
 
-// startScrub starts the scrub of the task's partition. The channel delivers videos whose
+// startScrub starts or resumes the scrub of the task's partition. The channel delivers videos whose
 // last record has no counts. The returned function stops the scrub, and waits until it has ended.
 func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]bool, stop func()) {
-	at := health.TopicPartition{Topic: t.Topics.Changelog, Partition: t.Partition}
-	s := &scrub{
-		t: t, requests: t.Kafka.Reader.Requests(at),
-		replaced: make(chan map[string]bool), videos: make(map[string]bool), next: -1,
+	if t.scrub == nil {
+		t.scrub = &scrub{
+			t: t, replaced: make(chan map[string]bool), videos: make(map[string]bool), next: -1,
+			due: time.Now().Add(scrubAfter),
+		}
 	}
+	s := t.scrub
+	s.requests = t.Kafka.Reader.Requests(health.TopicPartition{Topic: t.Topics.Changelog, Partition: t.Partition})
+	s.resumed = true
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { s.run(ctx) })
@@ -65,18 +73,23 @@ func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]
 }
 
 func (s *scrub) run(ctx context.Context) {
+	if s.damaged {
+		s.t.Metrics.DamagedChangelogs.Inc()
+	}
 	defer func() {
 		if s.damaged {
-			s.t.Metrics.DamagedChangelogs.Dec() // the next scrub will find the damage, and count it again
+			s.t.Metrics.DamagedChangelogs.Dec() // the task may end here
 		}
 	}()
-	for pause := scrubAfter; wait.Sleep(ctx, pause); {
-		pause = scrubAfter
+	for wait.Sleep(ctx, time.Until(s.due)) {
+		pause := scrubAfter
 		var damage *health.HoldError
 		switch err := s.round(ctx); {
 		case err == nil:
 			s.t.Metrics.Scrubs.Inc()
 			s.next, pause = -1, every.Scrub
+		case ctx.Err() != nil:
+			return
 		case errors.As(err, &damage):
 			if !s.damaged {
 				s.damaged = true
@@ -86,19 +99,20 @@ func (s *scrub) run(ctx context.Context) {
 			}
 		case errors.Is(err, kerr.OffsetOutOfRange):
 			s.next = -1
-		case ctx.Err() == nil:
+		default:
 			s.t.Log.Debug("cannot scrub the changelog", "err", err) // the task itself warns of trouble with Kafka
 		}
+		s.due = time.Now().Add(pause)
 	}
 }
 
 // round begins or continues a round. At a record that would stop a restore, it returns a
 // [health.HoldError], and the next call reads that record again. The end of a round is fixed when
 // the round begins, since the changelog may grow faster than the scrub reads.
-func (s *scrub) round(ctx context.Context) (err error) {
+func (s *scrub) round(ctx context.Context) error {
 	if s.next < 0 {
 		clear(s.videos)
-		if s.end, err = s.t.Offset(ctx, fetch.AtStable, s.requests.At.Topic); err != nil {
+		if err := s.setEnd(ctx); err != nil {
 			return err
 		}
 	}
@@ -114,8 +128,23 @@ func (s *scrub) round(ctx context.Context) (err error) {
 			s.handOver(ctx)
 		}
 	}
+	if len(s.videos) > 0 && s.resumed { // they may have been erased beyond the round's end
+		if err := s.setEnd(ctx); err != nil {
+			return err
+		}
+		return s.round(ctx)
+	}
 	s.handOver(ctx)
 	return ctx.Err()
+}
+
+// setEnd lets the round end where the changelog ends now.
+func (s *scrub) setEnd(ctx context.Context) error {
+	end, err := s.t.Offset(ctx, fetch.AtStable, s.requests.At.Topic)
+	if err == nil {
+		s.end, s.resumed = end, false
+	}
+	return err
 }
 
 // step waits for its turn, checks the next records, and pauses.

@@ -129,6 +129,7 @@ type countTask struct {
 	*task.Task
 	stage *stage
 	storeHistory
+	scrub      *scrub // nil until the task has led
 	started    bool
 	videoBytes int // bytes of memory that the attempt uses for videos with unpublished likes
 }
