@@ -19,7 +19,7 @@ func eraserCommand(c *console) *cobra.Command {
 It runs until it is stopped, and outlasts outages of Kafka. It creates the topic of
 those requests, so the API answers them with 503 until an eraser has run once.
 
-It erases all waiting videos in one round, and then pauses for COUNTER_ERASER_INTERVAL.
+It erases the waiting videos in rounds, and then pauses for COUNTER_ERASER_INTERVAL.
 It waits while no processor runs, and while an import, a restore or a merge is
 unfinished. "counter status" shows what waits.
 

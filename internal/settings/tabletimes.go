@@ -31,7 +31,7 @@ func timeRows() []Setting {
 			duration(func(s *Settings) *time.Duration { return &s.Pane }, 100*time.Millisecond, time.Hour)),
 		row("COUNTER_GRACE", "5s", "processor, api", "how long a window stays open after its end, for likes that are on their way; the API only compares it with COUNTER_API_DEADLINE",
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
-		row("COUNTER_ERASER_INTERVAL", "3m", "eraser", "the least time between two rounds in which the eraser carries out the requests of POST /erasures; each round makes counts pause for a moment",
+		row("COUNTER_ERASER_INTERVAL", "3m", "eraser", "how long the eraser rests after a round of requests of POST /erasures, unless the round was full; each round makes counts pause for a moment",
 			duration(func(s *Settings) *time.Duration { return &s.EraserInterval }, time.Second, 24*time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),

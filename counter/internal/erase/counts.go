@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/kafka/schema"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -65,25 +67,55 @@ func eraseIn(
 		return isUnknown
 	})
 	if len(e.Videos) > 0 {
-		var positions []*window.Position
-		if positions, err = c.Positions(ctx); err != nil {
+		if pos, err = takeOverFor(ctx, c, p, e.Videos, finals); err != nil {
 			return e, err
 		}
-		err = c.TakeOver(ctx, p, func() ([]*kgo.Record, error) {
+	}
+	e.Until = pos.Published.Start(pos.Pane)
+	return e, nil
+}
+
+const (
+	// maxTakeOver is the most videos in one transaction. Their tombstones take at most 420 kB, so a link of 1 Mbit/s
+	// carries them in a third of the time for which COUNT waits.
+	maxTakeOver = 500
+	// takeOverRest lets COUNT catch up between two transactions.
+	takeOverRest = 2 * time.Second
+)
+
+// takeOverFor writes the tombstones of videos in the place of a partition's task, and returns the last position.
+func takeOverFor(
+	ctx context.Context, c *cluster.Cluster, p int32, videos []string, finals kadm.TopicDetails,
+) (pos *window.Position, _ error) {
+	positions, err := c.Positions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	imports := window.UnfinishedImports(positions)
+	if len(imports) > 0 && int(p) < len(positions) && positions[p] != nil { // refuse before a part is erased
+		if _, err := spare(c, p, *positions[p], imports, videos); err != nil {
+			return nil, err
+		}
+	}
+	for some := range slices.Chunk(videos, maxTakeOver) {
+		if pos != nil && !wait.Sleep(ctx, takeOverRest) {
+			return nil, ctx.Err()
+		}
+		err := c.TakeOver(ctx, p, func() (_ []*kgo.Record, err error) {
 			if pos, err = c.Position(ctx, p); err == nil && pos == nil {
 				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("read the position again: %w", err)
 			}
-			spared, err := spare(c, p, *pos, window.UnfinishedImports(positions), e.Videos)
-			return append(tombstones(c, p, e.Videos, pos, finals), spared...), err
+			spared, err := spare(c, p, *pos, imports, some)
+			return append(tombstones(c, p, some, pos, finals), spared...), err
 		})
+		if err != nil {
+			return nil, err
+		}
 	}
-	if err == nil {
-		e.Until = pos.Published.Start(pos.Pane)
-	}
-	return e, err
+	return pos, nil
 }
 
 // unknown returns, in order, the videos of a partition that have no record in the changelog, nor among the running

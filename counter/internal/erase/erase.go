@@ -45,6 +45,17 @@ func Videos(ctx context.Context, c *cluster.Cluster, videos []string, done func(
 	return eraseWithPairs(ctx, c, t, videos, done)
 }
 
+// MostWithin returns how many videos [Videos] erases within four times [cluster.Config.FinalWithin] of the processors.
+// Each wait for final counts takes up to two of these.
+func MostWithin(ctx context.Context, c *cluster.Cluster) (int, error) {
+	t, err := viewers.FindInUse(ctx, c)
+	if t != nil || err != nil {
+		return 2 * maxErase, err
+	}
+	const takeOver = takeOverRest + time.Second
+	return maxTakeOver * int(2*c.Noted(ctx).FinalWithin()/takeOver), nil
+}
+
 func eraseWithPairs(
 	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, videos []string, done func(Erasure),
 ) error {

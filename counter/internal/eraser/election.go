@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/kafka/kclient"
@@ -21,7 +24,12 @@ const (
 
 // election is a membership in the erasers' group. The member that gets partition 0 is elected. It reads no record
 // through the group, and commits no offset.
+//
+// Each member states its trouble in its user data, which Kafka keeps in memory for "counter status". The balancer needs
+// none, since a cooperative member also lists its partitions.
 type election struct {
+	kgo.GroupBalancer
+	topic  string
 	client *kgo.Client
 	cancel context.CancelFunc // ends the client's requests
 
@@ -29,11 +37,12 @@ type election struct {
 	term    context.Context //nolint:containedctx // it is a signal: nil or ended unless this member is elected
 	endTerm context.CancelFunc
 	failure error // why the member is not in the group
+	trouble string
 }
 
-// join joins the group. Each term ends with ctx at the latest.
-func join(ctx context.Context, c *cluster.Cluster) (*election, error) {
-	e, topic := &election{endTerm: func() {}}, c.Topics.Erasures
+// join joins the group for a topic. Each term ends with ctx at the latest.
+func join(ctx context.Context, c *cluster.Cluster, topic, trouble string) (*election, error) {
+	e := &election{GroupBalancer: kgo.CooperativeStickyBalancer(), topic: topic, trouble: trouble, endTerm: func() {}}
 	assigned := func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
@@ -54,7 +63,7 @@ func join(ctx context.Context, c *cluster.Cluster) (*election, error) {
 		kgo.WithContext(alive), kgo.WithHooks(e), kgo.AlwaysRetryEOF(),
 		kgo.ConsumerGroup(Group(&c.Config)), kgo.SessionTimeout(sessionTimeout), kgo.DisableAutoCommit(),
 		kgo.OnPartitionsAssigned(assigned), kgo.OnPartitionsRevoked(revoked), kgo.OnPartitionsLost(revoked),
-		kgo.ConsumeTopics(topic))...)
+		kgo.Balancers(e), kgo.ConsumeTopics(topic))...)
 	if err != nil {
 		cancel()
 		return nil, fmt.Errorf("create client: %w", err)
@@ -62,6 +71,45 @@ func join(ctx context.Context, c *cluster.Cluster) (*election, error) {
 	client.PauseFetchTopics(topic)
 	e.client, e.cancel = client, cancel
 	return e, nil
+}
+
+// troublePrefix begins the user data of a member that has trouble. The text follows.
+const troublePrefix = "trouble: "
+
+// JoinGroupMetadata implements [kgo.GroupBalancer].
+func (e *election) JoinGroupMetadata(topics []string, assigned map[string][]int32, generation int32) []byte {
+	plain := e.GroupBalancer.JoinGroupMetadata(topics, assigned, generation)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	var meta kmsg.ConsumerMemberMetadata
+	if e.trouble == "" || meta.ReadFrom(plain) != nil {
+		return plain
+	}
+	meta.UserData = []byte(troublePrefix + e.trouble)
+	return meta.AppendTo(nil)
+}
+
+// state tells the group of a change in the member's trouble. That ends no term.
+func (e *election) state(trouble string) {
+	e.mu.Lock()
+	changed := trouble != e.trouble
+	e.trouble = trouble
+	e.mu.Unlock()
+	if changed {
+		e.client.ForceRebalance()
+	}
+}
+
+// Trouble returns why one of the group's members cannot work, or "".
+func Trouble(members []kadm.DescribedGroupMember) string {
+	for _, m := range members {
+		if meta, ok := m.Join.AsConsumer(); ok {
+			if trouble, ok := strings.CutPrefix(string(meta.UserData), troublePrefix); ok {
+				return trouble
+			}
+		}
+	}
+	return ""
 }
 
 // OnGroupManageError implements [kgo.HookGroupManageError].

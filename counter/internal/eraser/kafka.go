@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,6 +27,10 @@ import (
 
 // Group returns the consumer group that elects the eraser.
 func Group(c *cluster.Config) string { return c.Group + "-eraser" }
+
+// Patience returns how long after [Queue.Stalled] a round must have ended, given the processors' settings. It allows
+// for two rests, and two rounds of the size [erase.MostWithin], of which the first fails.
+func Patience(c *cluster.Config) time.Duration { return 2 * (c.EraserInterval + 4*c.FinalWithin()) }
 
 // ErrNoTopic is the error if the topic of erasures does not exist, or this user may not see it.
 var ErrNoTopic = errors.New("there is no topic of erasures")
@@ -57,7 +63,7 @@ func find(ctx context.Context, c *cluster.Cluster) (kadm.TopicDetail, error) {
 }
 
 // ensureTopic creates the topic of erasures, unless it exists. It gets as many copies as the ingestion topic.
-func ensureTopic(ctx context.Context, c *cluster.Cluster) error {
+func ensureTopic(ctx context.Context, c *cluster.Cluster, log *slog.Logger) error {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	if _, err := find(ctx, c.Hasty); !errors.Is(err, ErrNoTopic) {
@@ -69,13 +75,12 @@ func ensureTopic(ctx context.Context, c *cluster.Cluster) error {
 		return fmt.Errorf("list topic %s: %w: start a processor, which creates it", ingestion, err)
 	}
 	t := schema.Erasures(c.Topics, len(listed[ingestion].Partitions[0].Replicas))
-	settings := make(map[string]*string)
-	for name, value := range t.Settings {
-		settings[name] = &value
+	_, err = t.Create(ctx, c.Admin, log)
+	if errors.Is(err, kerr.TopicAuthorizationFailed) {
+		return fmt.Errorf("%w: see docs/reference/permissions.md", err)
 	}
-	_, err = c.Admin.CreateTopic(ctx, int32(t.Partitions), int16(t.Copies), settings, t.Name)
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return fmt.Errorf("create topic %s: %w: see docs/reference/permissions.md", t.Name, err)
+		return err
 	}
 	_, err = find(ctx, c)
 	return err
@@ -155,6 +160,8 @@ func checkViewers(ctx context.Context, c *cluster.Cluster) error {
 	}
 	return cmp.Or(err, s.NoImport())
 }
+
+func (k *kafka) room(ctx context.Context) (int, error) { return erase.MostWithin(ctx, k.c) }
 
 func (k *kafka) erase(ctx context.Context, videos []string) error {
 	return erase.Videos(ctx, k.c, videos, func(erase.Erasure) {})

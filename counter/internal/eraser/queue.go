@@ -81,18 +81,32 @@ func (q *Queue) Waiting() (videos map[string]bool, since time.Time) {
 	return videos, since
 }
 
+// longestBacklog is how long rounds that end excuse the wait of a request behind them.
+const longestBacklog = 24 * time.Hour
+
+// Stalled returns since when requests have waited while no round has ended, or the zero time if none waits.
+func (q *Queue) Stalled() time.Time {
+	_, since := q.Waiting()
+	if since.IsZero() {
+		return since
+	}
+	return since.Add(min(max(q.lastRound.Sub(since), 0), longestBacklog))
+}
+
 // round is the work of one round.
 type round struct {
 	videos  []string         // sorted, each once
 	through map[int32]string // the key of each partition's last request in the round
+	full    bool             // requests are left for the next round
 }
 
-// next returns the first requests of each partition, until they have the given number of videos. It splits none.
-func (q *Queue) next(enough int) round {
-	videos, through := make(map[string]bool), make(map[int32]string)
+// next returns the first request of each partition, and as many further ones as have room. It splits none.
+func (q *Queue) next(room int) round {
+	videos, through, full := make(map[string]bool), make(map[int32]string), false
 	for p, l := range q.lanes {
 		for i, r := range l.waiting {
-			if i > 0 && len(videos) >= enough {
+			if i > 0 && len(videos)+len(r.videos) > room {
+				full = true
 				break
 			}
 			for _, v := range r.videos {
@@ -101,7 +115,7 @@ func (q *Queue) next(enough int) round {
 			through[int32(p)] = r.key
 		}
 	}
-	return round{slices.Sorted(maps.Keys(videos)), through}
+	return round{slices.Sorted(maps.Keys(videos)), through, full}
 }
 
 // obsolete returns the offset before which records can be deleted, for each partition that has such records. The newest

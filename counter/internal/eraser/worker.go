@@ -8,14 +8,13 @@ import (
 	"time"
 )
 
-// roundVideos bounds a round, and so the size of its transactions.
-const roundVideos = 20_000
-
 // site is all that a [worker] does to a fleet.
 type site interface {
 	read(ctx context.Context) (*Queue, error)
 	// layout names the topic that has the counts, which a resize replaces. It fails while no round may run.
 	layout(ctx context.Context) (string, error)
+	// room returns how many videos a round may have, so that it ends in time.
+	room(ctx context.Context) (int, error)
 	erase(ctx context.Context, videos []string) error
 	mark(ctx context.Context, through map[int32]string) error
 	delete(ctx context.Context, before map[int32]int64) error
@@ -29,36 +28,41 @@ type worker struct {
 	now      func() time.Time
 	log      *slog.Logger
 	rounds   func(outcome string)
+	stalled  func(since time.Time) // gets [Queue.Stalled]
 
 	notBefore time.Time // of the next round; zero until the queue was read
 	failure   error     // of the last round
 	tidied    *Queue    // the last queue whose obsolete records were to be deleted
 }
 
-// step runs a round if one is due. It returns when the oldest request came, or the zero time if none waits, and what
-// keeps the requests from being carried out.
-func (w *worker) step(ctx context.Context) (since time.Time, _ error) {
+// step runs a round if one is due. It returns what keeps the requests from being carried out.
+func (w *worker) step(ctx context.Context) error {
 	q, err := w.site.read(ctx)
 	if err != nil {
-		return time.Time{}, err
+		return err
 	}
 	w.tidy(ctx, q)
 	now := w.now()
 	if w.notBefore.IsZero() { // a clock that differs from the brokers' delays it by at most an interval
 		w.notBefore = now.Add(w.interval - min(max(now.Sub(q.lastRound), 0), w.interval))
 	}
-	_, since = q.Waiting()
+	since := q.Stalled()
+	w.stalled(since)
 	switch {
 	case since.IsZero():
-		return since, nil
+		return nil
 	case now.Before(w.notBefore):
-		return since, w.failure
+		return w.failure
 	}
 	layout, err := w.site.layout(ctx)
 	if err != nil {
-		return since, err
+		return err
 	}
-	r := q.next(roundVideos)
+	room, err := w.site.room(ctx)
+	if err != nil {
+		return err
+	}
+	r := q.next(room)
 	w.log.Info("a round of erasures begins", "videos", len(r.videos))
 	err = w.run(ctx, r, layout)
 	// A round that fails may have restarted COUNT's tasks too.
@@ -66,12 +70,15 @@ func (w *worker) step(ctx context.Context) (since time.Time, _ error) {
 	if err != nil {
 		w.rounds("failed")
 		w.failure = fmt.Errorf("the last round has failed, and will be repeated: %w", err)
-		return since, w.failure
+		return w.failure
 	}
 	w.rounds("done")
 	w.failure = nil
+	if r.full { // a rest gathers requests for the next round, which has them already
+		w.notBefore = w.now()
+	}
 	w.log.Info("a round of erasures is done", "videos", len(r.videos), "took", w.now().Sub(now))
-	return time.Time{}, nil
+	return nil
 }
 
 func (w *worker) run(ctx context.Context, r round, layout string) error {

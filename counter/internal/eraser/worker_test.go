@@ -27,6 +27,7 @@ type model struct {
 	starts  []int64         // by partition
 	records [][]*kgo.Record // by partition, all that were ever written
 	layouts int
+	most    int  // videos in a round
 	busy    bool // an import is unfinished
 
 	asked    []*asked
@@ -46,14 +47,14 @@ type asked struct {
 }
 
 func newModel(t *testing.T, seed uint64, partitions int) *model {
-	return &model{t: t, random: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1e9, 0),
+	return &model{t: t, random: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1e9, 0), most: 1000,
 		starts: make([]int64, partitions), records: make([][]*kgo.Record, partitions)}
 }
 
 func (m *model) worker() *worker {
 	m.killed = false
 	return &worker{site: m, interval: interval, now: func() time.Time { return m.now },
-		log: slog.New(slog.DiscardHandler), rounds: func(string) {}}
+		log: slog.New(slog.DiscardHandler), rounds: func(string) {}, stalled: func(time.Time) {}}
 }
 
 func (m *model) write(p int32, key, value []byte) {
@@ -114,6 +115,8 @@ func (m *model) layout(context.Context) (string, error) {
 	}
 	return fmt.Sprint(m.layouts), m.step(func() {})
 }
+
+func (m *model) room(context.Context) (int, error) { return m.most, m.step(func() {}) }
 
 func (m *model) erase(_ context.Context, videos []string) error {
 	if m.busy {
@@ -179,7 +182,7 @@ func (m *model) delete(_ context.Context, before map[int32]int64) error {
 // run lets a worker look every five seconds.
 func (m *model) run(w *worker, d time.Duration) {
 	for end := m.now.Add(d); m.now.Before(end); m.now = m.now.Add(5 * time.Second) {
-		_, _ = w.step(m.t.Context())
+		_ = w.step(m.t.Context())
 	}
 }
 
@@ -198,7 +201,7 @@ func TestNoRequestIsLost(t *testing.T) {
 			case 3, 4, 5:
 				m.busy = m.random.IntN(4) == 0
 			}
-			if _, _ = w.step(t.Context()); m.killed {
+			if _ = w.step(t.Context()); m.killed {
 				w = m.worker()
 			}
 			m.now = m.now.Add(time.Duration(m.random.IntN(60)) * time.Second)
@@ -229,13 +232,40 @@ func TestRoundsAreAnIntervalApart(t *testing.T) {
 			if i%100 == 0 && restarts {
 				w = m.worker()
 			}
-			_, _ = w.step(t.Context())
+			_ = w.step(t.Context())
 			m.now = m.now.Add(50 * time.Millisecond)
 		}
 		m.run(w, time.Hour)
 		if len(m.rounds) != 2 || m.rounds[1].Sub(m.rounds[0]) < interval || !m.asked[999].erased["999"] {
 			t.Errorf("with restarts %v: the rounds began at %v", restarts, m.rounds)
 		}
+	}
+}
+
+// A backlog is worked off without rests, and is not stalled meanwhile, unless it is a day old.
+func TestABacklogOfFullRounds(t *testing.T) {
+	m := newModel(t, 1, 1)
+	m.most = 10
+	began := m.now
+	for i := range 35 {
+		m.ask(fmt.Sprint(i))
+	}
+	stalled := func() time.Time {
+		q, _ := m.read(t.Context())
+		return q.Stalled()
+	}
+	w := m.worker()
+	for range 2 {
+		if _ = w.step(t.Context()); !stalled().Equal(m.now) {
+			t.Errorf("after a round that has ended at %v, the queue is stalled since %v", m.now, stalled())
+		}
+	}
+	m.now = m.now.Add(2 * longestBacklog)
+	if _ = w.step(t.Context()); !stalled().Equal(began.Add(longestBacklog)) {
+		t.Errorf("a backlog from %v is stalled since %v", began, stalled())
+	}
+	if _ = w.step(t.Context()); len(m.rounds) != 4 || !stalled().IsZero() {
+		t.Errorf("after rounds at %v, the queue is stalled since %v", m.rounds, stalled())
 	}
 }
 
@@ -255,9 +285,9 @@ func TestARoundTakesWholeRequests(t *testing.T) {
 	m := newModel(t, 1, 1)
 	m.ask("a", "b")
 	m.ask("d", "b", "c")
-	m.ask("e")
+	m.ask("e", "f")
 	q, _ := m.read(t.Context())
-	if r := q.next(3); !slices.Equal(r.videos, []string{"a", "b", "c", "d"}) || r.through[0] != m.asked[1].key {
+	if r := q.next(5); !r.full || !slices.Equal(r.videos, []string{"a", "b", "c", "d"}) || r.through[0] != m.asked[1].key {
 		t.Errorf("got %+v", r)
 	}
 	if err := q.add(&kgo.Record{Key: []byte("k"), Value: []byte(`{"version":2}`)}); !errors.Is(err, erasures.ErrNewer) {

@@ -147,6 +147,8 @@ type sight struct {
 	sample sample
 	// hidden is the error with which the brokers refuse to show open transactions, or nil.
 	hidden error
+	// eraserTrouble is what an eraser has stated in its group, or "".
+	eraserTrouble string
 }
 
 // stage describes a stage: its consumer group, and the topic that the group reads.
