@@ -8,6 +8,7 @@ tests:
       - {series: 'likes_api_in_flight{instance="a"}', values: '3x80'}
       - {series: 'likes_api_requests_total{instance="a",code="200"}', values: '0+1000x80'}
       - {series: 'likes_api_requests_total{instance="a",code="503"}', values: '3x80'}
+      - {series: 'likes_api_requests_total{instance="a",resource="erasures",code="503"}', values: '0+1x80'}
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
       - {series: 'likes_watermark_age_seconds{instance="p",stage="count",partition="0"}', values: '70x80'}
       - {series: 'likes_final_count_delay_seconds_bucket{instance="p",le="30"}', values: '0+1x80'}

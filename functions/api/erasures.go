@@ -125,7 +125,8 @@ func erasureUnavailable(err error, topic string) error {
 	detail := "Kafka did not confirm the request, which may or may not be stored: " + again
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		detail = "the topic for erasures does not exist: start the worker `counter eraser`, which creates it; then " + again
+		detail = "the topic for erasures does not exist: start the worker `counter eraser`, which creates it; " +
+			"if that is running, `counter status` says why it cannot; then " + again
 	case errors.Is(err, kerr.TopicAuthorizationFailed):
 		detail = "the API may not write to the topic " + topic + ": grant its Kafka user Write on it, " +
 			"and run the worker `counter eraser`; then " + again

@@ -55,6 +55,11 @@ func TestErasures(t *testing.T) {
 			for range 5 {
 				send(503, "counter eraser", "/erasures", dog, server)
 			}
+			if lines := strings.Join(w.lines(), ", "); !strings.Contains(lines, "erasures are refused") ||
+				strings.Contains(lines, "like") || strings.Contains(lines, "Kafka keeps") {
+				t.Errorf("the log must blame only erasures: %s", lines)
+			}
+			send(404, "POST /erasures", "/erasure", dog, server)
 			send(200, "", "/videos/93f98662-8907-4f43-bb4c-280501481046/likes", "", "")
 			if err := kafka.CreateTopic(erasuresTopic, 1, nil); err != nil {
 				t.Fatal(err)

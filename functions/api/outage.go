@@ -40,7 +40,21 @@ const (
 )
 
 // errOutage is the error of likes that are refused at once.
-var errOutage = errors.New("refused at once because all recent attempts to store likes in Kafka failed")
+var errOutage = errors.New("refused at once because all recent writes to the topic failed")
+
+// outageLines are the log messages of an outage. They name what is refused.
+type outageLines struct{ begins, lasts, ends string }
+
+var (
+	likesLines = outageLines{
+		"likes are refused", "Kafka keeps failing: most likes are refused at once until Kafka stores a like again",
+		"likes are accepted again",
+	}
+	erasuresLines = outageLines{
+		"erasures are refused", "most erasures are refused at once until Kafka stores one again",
+		"erasures are accepted again",
+	}
+)
 
 // outage describes a time in which all likes fail.
 type outage struct {
@@ -149,13 +163,15 @@ func askAll(ctx context.Context, client *kgo.Client) (<-chan error, int) {
 // observe records the result of a request. If the request failed, err is its error, and the
 // argument 'refused' is the number of its likes that failed. observe logs the beginning and the end
 // of an outage, and replaces a Kafka client that keeps failing.
+//
+//nolint:sloglint // the messages are fixed in outageLines
 func (p *producer) observe(ctx context.Context, err error, refused int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now, t := time.Now(), &p.outage
 	if err == nil {
 		if t.logged {
-			p.cfg.Log.LogAttrs(ctx, slog.LevelInfo, "likes are accepted again", slog.String("topic", p.cfg.Topic),
+			p.cfg.Log.LogAttrs(ctx, slog.LevelInfo, p.lines.ends, slog.String("topic", p.cfg.Topic),
 				slog.Duration("after", now.Sub(t.since)), slog.Int("refused", t.refused), slog.Any("err", t.cause))
 		}
 		p.outage = outage{line: t.line, stored: now}
@@ -168,7 +184,7 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 	}
 	if !t.logged && (t.line.IsZero() || now.Sub(t.line) >= logEvery) {
 		t.logged, t.line = true, now
-		p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, "likes are refused", slog.String("topic", p.cfg.Topic),
+		p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, p.lines.begins, slog.String("topic", p.cfg.Topic),
 			slog.Any("brokers", p.cfg.Brokers), slog.Any("err", err), slog.String("connection", p.kafka.dial.state()))
 	}
 	if !errors.Is(err, errOutage) {
@@ -176,9 +192,7 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 		t.failed, t.cause = now, err
 		if t.failures >= failuresInRow && now.Sub(t.stored) >= p.cfg.Patience/2 &&
 			p.failing.CompareAndSwap(false, true) {
-			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn,
-				"Kafka keeps failing: most likes are refused at once until Kafka stores a like again",
-				slog.String("topic", p.cfg.Topic), slog.Any("err", err))
+			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, p.lines.lasts, slog.String("topic", p.cfg.Topic), slog.Any("err", err))
 		}
 	}
 	if !p.closed && p.hopeless(err, now) {

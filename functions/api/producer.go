@@ -17,9 +17,9 @@ import (
 
 // Errors of [producer.send] that do not come from the Kafka client.
 var (
-	errDeadline = errors.New("the like was not confirmed by Kafka in time")
+	errDeadline = errors.New("the record was not confirmed by Kafka in time")
 	errClosed   = errors.New("shutting down")
-	errNoTopic  = errors.New("the like was never sent, since its topic does not exist")
+	errNoTopic  = errors.New("the record was never sent, since its topic does not exist")
 )
 
 const (
@@ -44,6 +44,7 @@ type producer struct {
 	cfg     Config
 	metrics *metrics
 	kafka   *kafka
+	lines   *outageLines
 	base    context.Context //nolint:containedctx // canceled by close
 	cancel  context.CancelFunc
 	failing atomic.Bool // whether likes are refused at once
@@ -60,8 +61,8 @@ type producer struct {
 	reached    time.Time // when a broker last answered [producer.tryReach]
 }
 
-func newProducer(cfg Config, k *kafka) *producer {
-	p := &producer{cfg: cfg, metrics: k.metrics, kafka: k}
+func newProducer(cfg Config, k *kafka, lines *outageLines) *producer {
+	p := &producer{cfg: cfg, metrics: k.metrics, kafka: k, lines: lines}
 	p.base, p.cancel = context.WithCancel(context.Background())
 	p.waiting, p.endWaiting = context.WithCancel(p.base)
 	return p

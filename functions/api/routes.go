@@ -118,8 +118,14 @@ func notFound(segments []string) error {
 		return respond.NewError(http.StatusNotFound, "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
 			"and write a slash within an id as %2F"+viewersHint)
 	}
-	return respond.NewError(http.StatusNotFound,
-		"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
-			"POST /likes, GET /whoami or GET /videos/metadata, optionally below a stage of COUNTER_API_STAGES; "+
-			"write a slash within an id as %2F")
+	var routes []string
+	for _, r := range Routes {
+		for method := range strings.SplitSeq(r.Methods, ", ") {
+			if !r.ServerOnly && method != http.MethodHead && method != http.MethodOptions {
+				routes = append(routes, method+" "+cmp.Or(r.traced, r.Path))
+			}
+		}
+	}
+	return respond.NewError(http.StatusNotFound, "no such resource: use "+strings.Join(routes, ", ")+
+		", optionally below a stage of COUNTER_API_STAGES; write a slash within an id as %2F")
 }

@@ -12,6 +12,7 @@ import (
 type side struct {
 	cfg      Config // with the side's Topic
 	metrics  *metrics
+	lines    *outageLines
 	inFlight *semaphore.Weighted
 
 	mu       sync.Mutex // guards the rest
@@ -19,11 +20,11 @@ type side struct {
 	closed   bool
 }
 
-func newSide(cfg Config, topic string, ofLikes *kafka) *side {
+func newSide(cfg Config, topic string, ofLikes *kafka, lines *outageLines) *side {
 	cfg.Topic = topic
-	s := &side{cfg: cfg, metrics: ofLikes.metrics, inFlight: semaphore.NewWeighted(int64(cfg.InFlight))}
+	s := &side{cfg: cfg, metrics: ofLikes.metrics, lines: lines, inFlight: semaphore.NewWeighted(int64(cfg.InFlight))}
 	if cfg.Lambda {
-		s.producer = newProducer(cfg, ofLikes)
+		s.producer = newProducer(cfg, ofLikes, lines)
 	}
 	return s
 }
@@ -40,7 +41,7 @@ func (s *side) open() (*producer, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.producer = newProducer(s.cfg, k)
+		s.producer = newProducer(s.cfg, k, s.lines)
 	}
 	return s.producer, nil
 }

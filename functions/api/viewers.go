@@ -25,7 +25,7 @@ func newIntents(cfg Config, ofLikes *kafka) *intents {
 	if !cfg.Viewers.On {
 		return nil
 	}
-	return &intents{side: newSide(cfg, cfg.Viewers.Intents, ofLikes)}
+	return &intents{side: newSide(cfg, cfg.Viewers.Intents, ofLikes, &likesLines)}
 }
 
 var errViewersOff = respond.NewError(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")

@@ -39,7 +39,7 @@ spec:
             remedy: 'Start the gateways. If they are already running, then Prometheus cannot reach them.'
             runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#no-api-or-no-gateway-runs'
         - alert: LikesNotStored
-          expr: rate(likes_api_requests_total{code="503"}[3m]) > 0
+          expr: rate(likes_api_requests_total{code="503",resource!="erasures"}[3m]) > 0
           for: 5m # so that the restart of a broker pages nobody
           labels: {severity: page}
           annotations:
@@ -257,7 +257,7 @@ spec:
           expr: likes_eraser_waiting_seconds > 3600
           labels: {severity: ticket}
           annotations:
-            summary: 'A request to erase videos has waited for {{ $value | humanizeDuration }}'
+            summary: 'Requests to erase videos have waited for {{ $value | humanizeDuration }} while no round has ended'
             remedy: 'counter status and the log of counter eraser name the cause. The request is kept meanwhile.'
         - alert: SQLBehind
           expr: max_over_time(likes_sql_lag_seconds[2m]) > 60
