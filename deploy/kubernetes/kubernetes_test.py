@@ -1,10 +1,9 @@
 """Tests deploy/kubernetes without a cluster:  scripts/run/sam.sh python deploy/kubernetes/kubernetes_test.py
 
-The tests build the overlays with kustomize. They check that the result fits the programs' settings, ports, metrics and
-permissions. With --rewrite, the script regenerates monitoring/rules.yaml from deploy/prometheus/rules.yml.
+The tests build the overlays with kustomize. They check that the result fits the programs' settings, ports and
+metrics. With --rewrite, the script regenerates monitoring/rules.yaml from deploy/prometheus/rules.yml.
 """
 
-import collections
 import json
 import os
 import pathlib
@@ -40,46 +39,6 @@ def rules():
     head = (FOLDER / "monitoring/rules.yaml").read_text().split("  groups:\n")[0]
     groups = (ROOT / "deploy/prometheus/rules.yml").read_text().split("\ngroups:\n")[1]
     return head + "  groups:\n" + re.sub("(?m)^(?=.)", "  ", groups)
-
-
-def permissions(viewers):
-    """Parses "Permissions" in docs/reference/permissions.md, with or without the table for viewers.
-
-    Returns a set of (kind, name, operation) per program.
-    """
-    page = (ROOT / "docs/reference/permissions.md").read_text()
-    section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
-    if not viewers:
-        section = section.split("\nWith [viewers]")[0]
-
-    def names(text):
-        """Returns the full names of the topics and groups in a text.
-
-        The text may abbreviate a name to a suffix such as `_5` or `-resize`. The prefix comes from an earlier name.
-        """
-        full = []
-        for name in re.findall(r"`([^`]+)`", text):
-            if name.startswith(("video_", "viewer_", "distirbuted-")):
-                full.append(name)
-            elif name.startswith("_"):
-                full.append(re.sub(r"_\d+$", name, full[-1]))
-            elif name.startswith("-") and not name.startswith("--"):
-                full.append(next(each for each in reversed(full) if "-" not in each) + name)
-        return full
-
-    nine = names(re.search(r'"the nine topics" are (.*?):\n', section)[1])
-    groups = names(re.search(r"\| (groups .*?) \|", section)[1])
-    table, program = collections.defaultdict(set), None
-    for first, resource, operations in re.findall(r"(?m)^\| (.*?) ?\| (.*?) \| (.*?) \|$", section):
-        program = first.strip("`").lower() or program
-        found = names(resource) + nine * ("the nine topics" in resource) + groups * (resource == "both groups")
-        kind = "transactionalId" if "transactional id" in resource else "group" if "group" in resource else "topic"
-        kind = "cluster" if resource.endswith(": the cluster") else kind
-        operations = operations.split("; with `MODE=dev`")[0]
-        for operation in re.findall(r"\b(?:Alter|AlterConfigs|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
-            table[program] |= {(kind, name, operation) for name in found or ["*"]}
-    del table["counter-sql"]  # the manifests have no pod for it
-    return table
 
 
 def each_overlay(test):
@@ -306,24 +265,6 @@ class Overlays(unittest.TestCase):
     def test_grafana_gets_all_dashboards(self):
         dashboards = {file.name for file in (ROOT / "deploy/grafana/dashboards").glob("*.json")}
         self.assertEqual(set(named(built("production"), "ConfigMap", "likes-dashboards")["data"]), dashboards)
-
-    def test_users_have_the_permissions_of_the_manual(self):
-        self.check_users(permissions(viewers=False), built("production"))
-
-    def test_viewers_add_the_permissions_of_the_manual(self):
-        self.check_users(permissions(viewers=True), with_components("access", "viewers"))
-
-    def check_users(self, table, resources):
-        users = of_kind(resources, "KafkaUser")
-        self.assertEqual({each["metadata"]["name"] for each in users}, set(table))
-        for user in users:
-            granted = {
-                (rule["resource"]["type"], rule["resource"].get("name", "*"), operation)
-                for rule in user["spec"]["authorization"]["acls"]
-                for operation in rule["operations"]
-            }
-            with self.subTest(user["metadata"]["name"]):
-                self.assertEqual(granted, table[user["metadata"]["name"]])
 
     def test_access_is_limited_only_by_its_component(self):
         self.assertNotIn("COUNTER_ANONYMOUS", environment(built("production"), pods(built("production"))["api"]))

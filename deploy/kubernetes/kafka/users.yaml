@@ -1,5 +1,5 @@
-# The users of the table in docs/reference/permissions.md. deploy/kubernetes/kubernetes_test.py compares this
-# file with that table.
+# The users of the table in docs/reference/permissions.md. A test in internal/testing/manual compares
+# this file with that table.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata: {name: api, labels: {strimzi.io/cluster: likes}}
