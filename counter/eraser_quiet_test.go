@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -32,26 +31,35 @@ type quietSite struct {
 	dogs    func() int           // ends the likes of dog, and returns their number
 }
 
-// inQuietSite runs a test in a quiet site. The eraser's connections are those that link returns.
-func inQuietSite(t *testing.T, environ []string, link func(net.Conn) net.Conn, test func(quietSite)) {
+// quietSetup describes a quiet site.
+type quietSetup struct {
+	environ  []string
+	viewers  bool
+	slowLink bool // between the eraser and Kafka
+}
+
+// onePartition puts all videos into the same task.
+var onePartition = []string{"VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=1"}
+
+func inQuietSite(t *testing.T, setup quietSetup, test func(quietSite)) {
 	race.SkipSlow(t)
 	underFakeTime(t, func(t *testing.T) {
 		s := quietSite{pairSite: pairSite{newSite(t)}, metrics: prometheus.NewRegistry()}
-		s.set(environ...)
+		s.set(setup.environ...)
 		s.startKafka()
 		defer s.close()
 		v, _, err := settings.Load(s.environ)
 		s.Must(err)
 		cfg := s.processor()
 		cfg.Metrics, cfg.Viewers = s.metrics, v.Pairs()
-		cfg.Viewers.On, cfg.Viewers.NeedsNoCredentials = slices.Contains(environ, withViewers), true
+		cfg.Viewers.On, cfg.Viewers.NeedsNoCredentials = setup.viewers, true
 		s.launch(cfg)
 		time.Sleep(5 * time.Second)
 
 		dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
 			conn, err := s.dial(ctx, network, addr)
-			if err == nil && link != nil {
-				conn = link(conn)
+			if err == nil && setup.slowLink {
+				conn = slowConn{conn}
 			}
 			return conn, err
 		}
@@ -73,8 +81,6 @@ func inQuietSite(t *testing.T, environ []string, link func(net.Conn) net.Conn, t
 		test(s)
 	})
 }
-
-const withViewers = "VIEWER_LIKES_TOPIC_NAME=" + pairs.DefaultPairs
 
 // likeSteadily gives a video a like each second, until the returned function is called. That returns their number.
 func (s *site) likeSteadily(video string) func() int {
@@ -140,11 +146,11 @@ func (s quietSite) staysQuietUntilOnlyDogIsLeft() {
 
 // By default, the rounds follow each other more quickly than a scrub begins. Try a day with -deletions 24h.
 func TestDeletionsAreQuiet(t *testing.T) {
-	environ, lasts := []string{withViewers, "COUNTER_ERASER_INTERVAL=20s"}, 3*time.Minute
+	environ, lasts := []string{"COUNTER_ERASER_INTERVAL=20s"}, 3*time.Minute
 	if *deletions > 0 {
-		environ, lasts = []string{withViewers, "COUNTER_PANE=1m"}, *deletions
+		environ, lasts = []string{"COUNTER_PANE=1m"}, *deletions
 	}
-	inQuietSite(t, environ, nil, func(s quietSite) {
+	inQuietSite(t, quietSetup{environ: environ, viewers: true}, func(s quietSite) {
 		for i, end := 0, time.Now().Add(lasts); time.Now().Before(end); i++ {
 			video := fmt.Sprint("video-", i)
 			s.likeEach(video)
@@ -177,8 +183,7 @@ func (c slowConn) Write(b []byte) (int, error) {
 
 // All tombstones together take longer than a transaction may, and even the steps before them outlast a task's pause.
 func TestManyErasuresOverASlowLink(t *testing.T) {
-	environ := []string{"VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=1"}
-	inQuietSite(t, environ, func(c net.Conn) net.Conn { return slowConn{c} }, func(s quietSite) {
+	inQuietSite(t, quietSetup{environ: onePartition, slowLink: true}, func(s quietSite) {
 		var videos []string
 		var likes []*kgo.Record
 		for i := range 2000 {
@@ -194,7 +199,8 @@ func TestManyErasuresOverASlowLink(t *testing.T) {
 
 // With viewers, so many videos take longer than the status would wait for one round.
 func TestABacklogOfErasuresIsNoProblem(t *testing.T) {
-	inQuietSite(t, []string{withViewers, "COUNTER_PANE=1s", "COUNTER_ERASER_INTERVAL=1s"}, nil, func(s quietSite) {
+	environ := []string{"COUNTER_PANE=1s", "COUNTER_ERASER_INTERVAL=1s"}
+	inQuietSite(t, quietSetup{environ: environ, viewers: true}, func(s quietSite) {
 		s.click(pairs.Like, "cat", "ann")
 		began := time.Now()
 		for request := range 5 {
@@ -211,8 +217,7 @@ func TestABacklogOfErasuresIsNoProblem(t *testing.T) {
 
 // An erasure excuses only its own restart.
 func TestAnotherFenceIsStillAFault(t *testing.T) {
-	environ := []string{"VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=1"}
-	inQuietSite(t, environ, nil, func(s quietSite) {
+	inQuietSite(t, quietSetup{environ: onePartition}, func(s quietSite) {
 		s.likeEach("cat")
 		s.askToErase("cat")
 		s.nothingWaits()
