@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -36,6 +38,7 @@ type quietSetup struct {
 	environ  []string
 	viewers  bool
 	slowLink bool // between the eraser and Kafka
+	slowDisk bool // of the processor
 }
 
 // onePartition puts all videos into the same task.
@@ -53,6 +56,9 @@ func inQuietSite(t *testing.T, setup quietSetup, test func(quietSite)) {
 		cfg := s.processor()
 		cfg.Metrics, cfg.Viewers = s.metrics, v.Pairs()
 		cfg.Viewers.On, cfg.Viewers.NeedsNoCredentials = setup.viewers, true
+		if setup.slowDisk {
+			cfg.Stores = slowStores{cfg.Stores}
+		}
 		s.launch(cfg)
 		time.Sleep(5 * time.Second)
 
@@ -184,16 +190,47 @@ func (c slowConn) Write(b []byte) (int, error) {
 // All tombstones together take longer than a transaction may, and even the steps before them outlast a task's pause.
 func TestManyErasuresOverASlowLink(t *testing.T) {
 	inQuietSite(t, quietSetup{environ: onePartition, slowLink: true}, func(s quietSite) {
-		var videos []string
-		var likes []*kgo.Record
-		for i := range 2000 {
-			videos = append(videos, fmt.Sprintf("%0128d", i))
-			likes = append(likes, &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(videos[i])})
-		}
-		s.Produce(likes...)
-		s.askToErase(videos[:1000]...)
-		s.askToErase(videos[1000:]...)
-		s.staysQuietUntilOnlyDogIsLeft()
+		s.likeAndErase(2000, "%0128d")
+	})
+}
+
+// likeAndErase gives many videos a like, and erases them.
+func (s quietSite) likeAndErase(n int, format string) {
+	var videos []string
+	var likes []*kgo.Record
+	for i := range n {
+		videos = append(videos, fmt.Sprintf(format, i))
+		likes = append(likes, &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(videos[i])})
+	}
+	s.Produce(likes...)
+	for some := range slices.Chunk(videos, 1000) {
+		s.askToErase(some...)
+	}
+	s.staysQuietUntilOnlyDogIsLeft()
+}
+
+// slowStores take longer for a task's restore than the eraser rests between two takeovers.
+type slowStores struct{ state.Stores }
+
+func (s slowStores) Open(partition int) (state.Store, error) {
+	store, err := s.Stores.Open(partition)
+	return slowStore{store, new(sync.Once)}, err
+}
+
+type slowStore struct {
+	state.Store
+	first *sync.Once
+}
+
+func (s slowStore) Apply(batch *state.WriteBatch) error {
+	s.first.Do(func() { time.Sleep(3 * time.Second) })
+	return s.Store.Apply(batch)
+}
+
+func TestManyErasuresLetASlowProcessorCount(t *testing.T) {
+	environ := append([]string{"COUNTER_PANE=20s"}, onePartition...)
+	inQuietSite(t, quietSetup{environ: environ, slowDisk: true}, func(s quietSite) {
+		s.likeAndErase(6000, "%d")
 	})
 }
 

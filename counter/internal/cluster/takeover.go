@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
@@ -82,6 +84,28 @@ func inTime(ctx context.Context, write func(context.Context, ...*kgo.Record) err
 }
 
 var errTooSlow = errors.New("the transaction has timed out")
+
+// AwaitResumed waits until COUNT has sent the running counts of all sums that a partition has now, unless no processor
+// runs. A takeover that followed another without this wait might fence a task that is still starting, again and again.
+func (c *Cluster) AwaitResumed(ctx context.Context, partition int32) error {
+	topic := c.Topics.Repartition
+	r, err := c.Books().RangeCutShort(ctx, topic, partition)
+	if err != nil {
+		return err
+	}
+	goal := kadm.ListedOffset{Topic: topic, Partition: partition, Offset: r.To}
+	err = c.Await(ctx, c.CountGroup(), ErrStopped, goal, func() (int64, error) {
+		offsets, err := offsetmeta.Fetch(ctx, c.Admin, c.CountGroup())
+		if sent := offsets[topic][partition].Sent; sent != nil {
+			return *sent, nil
+		}
+		return 0, err
+	})
+	if errors.Is(err, ErrStopped) {
+		return nil
+	}
+	return err
+}
 
 // FencePatience is the longest time to wait for an open transaction to end. While topics were being
 // deleted, Kafka was seen to take 34 s to write the end marker.

@@ -79,7 +79,7 @@ const (
 	// maxTakeOver is the most videos in one transaction. Their tombstones take at most 420 kB, so a link of 1 Mbit/s
 	// carries them in a third of the time for which COUNT waits.
 	maxTakeOver = 500
-	// takeOverRest lets COUNT catch up between two transactions.
+	// takeOverRest lets COUNT publish between two transactions, once it has resumed.
 	takeOverRest = 2 * time.Second
 )
 
@@ -98,8 +98,13 @@ func takeOverFor(
 		}
 	}
 	for some := range slices.Chunk(videos, maxTakeOver) {
-		if pos != nil && !wait.Sleep(ctx, takeOverRest) {
-			return nil, ctx.Err()
+		if pos != nil {
+			if err := c.AwaitResumed(ctx, p); err != nil {
+				return nil, err
+			}
+			if !wait.Sleep(ctx, takeOverRest) {
+				return nil, ctx.Err()
+			}
 		}
 		err := c.TakeOver(ctx, p, func() (_ []*kgo.Record, err error) {
 			if pos, err = c.Position(ctx, p); err == nil && pos == nil {

@@ -52,7 +52,7 @@ func MostWithin(ctx context.Context, c *cluster.Cluster) (int, error) {
 	if t != nil || err != nil {
 		return 2 * maxErase, err
 	}
-	const takeOver = takeOverRest + time.Second
+	const takeOver = takeOverRest + 2*time.Second
 	return maxTakeOver * int(2*c.Noted(ctx).FinalWithin()/takeOver), nil
 }
 
