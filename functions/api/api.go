@@ -112,8 +112,8 @@ func New(cfg Config) (*API, error) {
 		stages: cfg.Stages, cors: cors{remote.NewOrigins(cfg.Origins), access.verifier}, access: access,
 		videos:   catalog.NewServer(cfg.Videos),
 		inFlight: semaphore.NewWeighted(int64(cfg.InFlight)), bodies: semaphore.NewWeighted(maxBodies), metrics: m,
-		producer: newProducer(cfg, k, &likesLines), intents: newIntents(cfg, k), answered: cfg.Answered, tracer: cfg.Tracer,
-		erasures: newSide(cfg, cfg.Erasures, k, &erasuresLines),
+		producer: newProducer(cfg, k, &likesLines), intents: newIntents(cfg, k),
+		erasures: newSide(cfg, cfg.Erasures, k, &erasuresLines), answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
 }
 

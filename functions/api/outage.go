@@ -192,7 +192,8 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 		t.failed, t.cause = now, err
 		if t.failures >= failuresInRow && now.Sub(t.stored) >= p.cfg.Patience/2 &&
 			p.failing.CompareAndSwap(false, true) {
-			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, p.lines.lasts, slog.String("topic", p.cfg.Topic), slog.Any("err", err))
+			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, p.lines.lasts,
+				slog.String("topic", p.cfg.Topic), slog.Any("err", err))
 		}
 	}
 	if !p.closed && p.hopeless(err, now) {

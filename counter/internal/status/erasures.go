@@ -36,7 +36,9 @@ func (f observer) erasures(ctx context.Context, s *sight) error {
 		return err
 	}
 	videos, since := q.Waiting()
-	s.Erasures = &Erasures{Videos: len(videos), Since: since, Erasers: len(members), videos: videos, stalled: q.Stalled()}
+	s.Erasures = &Erasures{
+		Videos: len(videos), Since: since, Erasers: len(members), videos: videos, stalled: q.Stalled(),
+	}
 	return nil
 }
 

@@ -22,7 +22,8 @@ var optionalSettings = []string{
 
 // RefusesSettings reports whether an error is one with which brokers refuse a topic's setting.
 func RefusesSettings(err error) bool {
-	return errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig) || errors.Is(err, kerr.InvalidRequest)
+	return errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig) ||
+		errors.Is(err, kerr.InvalidRequest)
 }
 
 // Create creates the topic, and returns its id. If the brokers refuse its settings, Create does without those that it

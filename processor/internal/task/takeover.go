@@ -16,7 +16,7 @@ import (
 const (
 	// requestBegins bounds the time from a command's fence to the first record of its transaction.
 	requestBegins = time.Second
-	// requestTail is how many offsets at the changelog's end are searched. Only a position and markers follow a request.
+	// requestTail is how many of the last offsets are searched. Only a position and markers follow a request.
 	requestTail = 16
 )
 

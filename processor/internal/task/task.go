@@ -111,8 +111,8 @@ func (t *Task) TakeOver() {
 // Run works until ctx is done or another process has taken over; in both cases it returns nil. If an attempt fails and
 // trying again would change nothing, run returns the error. After any other failure (an interruption), the work starts
 // over from the state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost
-// immediately. After further interruptions, it begins again at most once per AgainInterval. A command's request, such as
-// an erasure, also makes it begin again, but is no interruption.
+// immediately. After further interruptions, it begins again at most once per AgainInterval. A command's request, such
+// as an erasure, also makes it begin again, but is no interruption.
 func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 	t.work.Started()
 	if t.info.Trims {
