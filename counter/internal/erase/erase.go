@@ -3,9 +3,9 @@
 // A video's tombstones go to the changelog and to the topics of counts in one transaction, under the transactional id
 // of the COUNT task that owns the video. That fences the task, which restarts and reads the tombstones.
 //
-// Compaction removes tombstones after a while, so a store that was offline could miss them. A further record therefore
-// stays in the changelog to say that there was an erasure, and a store that finds it after a gap in the offsets is
-// restored from nothing.
+// Compaction removes tombstones after a while, so a store that was offline could miss them. The transaction therefore
+// raises Imports.Steps in the task's position, which stays. A store that finds another number there after a gap in the
+// offsets is restored from nothing.
 package erase
 
 import (
