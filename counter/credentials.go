@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,20 +50,32 @@ nor reads viewers' likes, so a browser may keep it.`,
 	return cmd
 }
 
+var ticketKinds = map[string]auth.Kind{
+	"both": auth.LikeAndSee, "see": auth.OnlySee, "like": auth.OnlyLike, "hearts": auth.HeartsAndSee,
+}
+
+const ticketKindNames = "see, like, both, or hearts"
+
 func ticketCommand(c *console) *cobra.Command {
 	var lifetime time.Duration
+	var allows string
 	cmd := &cobra.Command{
 		Use:   "ticket VIDEO",
 		Short: "Make a ticket, with which a visitor likes and sees one video",
 		Long: `Prints a ticket for a video, signed with COUNTER_TICKET_SECRET. That setting must
 be as the API and the gateways have it. With --for 0, the ticket never expires,
 which suits a static page or a badge. Only a new secret revokes such a ticket.`,
-		Example: `  curl "localhost:8000/videos/cat/likes?ticket=$(counter ticket cat)"`,
-		Args:    cobra.ExactArgs(1),
+		Example: `  curl "localhost:8000/videos/cat/likes?ticket=$(counter ticket cat)"
+  counter ticket --allow hearts --for 6h live`,
+		Args: cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			video, err := likes.ParseAddressableID([]byte(args[0]))
 			if err != nil {
 				return err
+			}
+			kind, known := ticketKinds[allows]
+			if !known {
+				return fmt.Errorf("a ticket cannot allow %q: use --allow with %s", allows, ticketKindNames)
 			}
 			var expires time.Time
 			switch {
@@ -71,7 +84,7 @@ which suits a static page or a badge. Only a new secret revokes such a ticket.`,
 			case lifetime != 0:
 				return errors.New("the ticket would expire at once: use --for with 1s or more, or with 0 for never")
 			}
-			ticket, err := c.settings.Tickets().Sign(video, expires)
+			ticket, err := c.settings.Tickets().Sign(kind, video, expires)
 			if err != nil {
 				return err
 			}
@@ -79,6 +92,7 @@ which suits a static page or a badge. Only a new secret revokes such a ticket.`,
 		},
 	}
 	cmd.Flags().DurationVar(&lifetime, "for", time.Hour, "how long the ticket is valid; 0 for ever")
+	cmd.Flags().StringVar(&allows, "allow", "both", "what the ticket allows: "+ticketKindNames)
 	return cmd
 }
 

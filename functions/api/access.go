@@ -61,15 +61,6 @@ func (a *API) writer(r *http.Request, verifier *auth.Verifier) (auth.Caller, err
 	return caller, err
 }
 
-// permit returns the caller, unless the request may not store likes. The argument 'single' says that it is one like.
-func (a *API) permit(r *http.Request, single bool) (auth.Caller, error) {
-	caller, err := a.writer(r, a.access.verifier)
-	if err != nil {
-		return auth.Caller{}, err
-	}
-	return caller, a.access.verifier.PermitWrite(caller, single)
-}
-
 // private is the header Cache-Control of an answer that depends on the caller.
 const private = "private, no-store"
 

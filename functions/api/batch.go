@@ -24,9 +24,19 @@ const (
 // some of them, it answers 503 with their indexes. It checks all likes before it sends any of
 // them to Kafka.
 func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
-	caller, err := a.permit(r, false)
+	caller, err := a.writer(r, a.access.verifier)
 	if err != nil {
 		return err
+	}
+	// Without a secret, no ticket is verified, and so none can stand for a key.
+	takesHearts := caller.Server == "" && a.access.verifier.Guards(auth.Hearts)
+	refusal := a.access.verifier.PermitWrite(caller, false)
+	limit := bodyLimit{maxBatchBody, errBatchTooLarge}
+	if refusal != nil {
+		if !takesHearts {
+			return refusal
+		}
+		limit = bodyLimit{maxHeartsBody, refusal}
 	}
 	if len(r.Header["Idempotency-Key"]) > 0 {
 		return respond.NewError(http.StatusBadRequest,
@@ -35,7 +45,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	if err := (deed{method: r.Method}).checkHead(r); err != nil {
 		return err
 	}
-	body, err := a.readBatch(w, r)
+	body, err := a.readBatch(w, r, limit)
 	defer a.bodies.Release(int64(cap(body)))
 	if err != nil {
 		return err
@@ -44,11 +54,18 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if most := a.producer.cfg.InFlight; len(batch) > most {
-		return respond.NewError(http.StatusRequestEntityTooLarge,
+	switch most := a.producer.cfg.InFlight; {
+	case len(batch) > most:
+		err = respond.NewError(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
+	case takesHearts && areHearts(batch, refusal == nil):
+		err = a.admitHearts(r, caller, batch)
+	case refusal != nil:
+		err = refusal
+	default:
+		err = a.admitAll(r, caller, auth.AnonymousLike, batch)
 	}
-	if err := a.admitAll(r, caller, auth.AnonymousLike, batch); err != nil {
+	if err != nil {
 		return err
 	}
 	records := make([]*kgo.Record, len(batch))
@@ -70,17 +87,23 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 var errBatchTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
 	fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody))
 
+// bodyLimit is the size of the longest body, and the answer to a longer one.
+type bodyLimit struct {
+	bytes  int64
+	beyond error
+}
+
 // readBatch returns the body of a batch. It reserves cap(body) bytes in a.bodies,
 // even if it returns an error, and the caller must release them. The buffer grows only as the
 // body arrives, so that slow clients cannot reserve the memory that other clients need.
-func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
-	if r.ContentLength > maxBatchBody {
-		return nil, errBatchTooLarge
+func (a *API) readBatch(w http.ResponseWriter, r *http.Request, limit bodyLimit) (body []byte, err error) {
+	if r.ContentLength > limit.bytes {
+		return nil, limit.beyond
 	}
 	if r.Body == nil {
 		return nil, nil
 	}
-	from := http.MaxBytesReader(w, r.Body, maxBatchBody)
+	from := http.MaxBytesReader(w, r.Body, limit.bytes)
 	for err == nil {
 		if len(body) == cap(body) {
 			more := max(cap(body), firstRead)
@@ -94,10 +117,10 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 		n, err = from.Read(body[len(body):cap(body)])
 		body = body[:len(body)+n]
 	}
-	var limit *http.MaxBytesError
+	var tooLarge *http.MaxBytesError
 	switch {
-	case errors.As(err, &limit):
-		return body, errBatchTooLarge
+	case errors.As(err, &tooLarge):
+		return body, limit.beyond
 	case !errors.Is(err, io.EOF):
 		return body, respond.NewError(http.StatusBadRequest, "the body ended early: send all of it")
 	}

@@ -4,11 +4,11 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/http/auth"
 )
 
 // BenchmarkLike measures the time and the memory that a like costs the API and the broker together.
@@ -16,9 +16,9 @@ func BenchmarkLike(b *testing.B) {
 	kafka := broker(b, kfake.BlackholeProduce())
 	cfg, _, viewer := credentials(b)
 	a := newAPI(b, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Auth: cfg})
-	cfg.Tickets.Secret = strings.Repeat("t", 32)
+	cfg.Tickets = testTickets
 	guarded := newAPI(b, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Auth: cfg})
-	ticket, _ := cfg.Tickets.Sign(cat, time.Now().Add(time.Hour))
+	ticket := ticketFor(auth.LikeAndSee, cat)
 	for _, bc := range []struct {
 		name, target, body string
 		headers            []string

@@ -31,8 +31,11 @@ const maxBody = 64 << 10
 // serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
 // All checks come before the record is produced, so that a refused like is never stored.
 func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string) error {
-	caller, err := a.permit(r, r.Method == http.MethodPost)
+	caller, err := a.writer(r, a.access.verifier)
 	if err != nil {
+		return err
+	}
+	if err := a.access.verifier.PermitWrite(caller, r.Method == http.MethodPost); err != nil {
 		return err
 	}
 	id, err := parseID(escapedID)

@@ -24,7 +24,7 @@ func ticketFor(id likes.VideoID, life time.Duration) string {
 	if life != 0 {
 		expires = time.Now().Add(life)
 	}
-	ticket, _ := tickets.Sign(id, expires)
+	ticket, _ := tickets.Sign(auth.LikeAndSee, id, expires)
 	return ticket
 }
 

@@ -122,7 +122,7 @@ func TestEveryRouteChecksTickets(t *testing.T) {
 	t.Parallel()
 	tickets := auth.Tickets{Secret: strings.Repeat("t", 32)}
 	sign := func(video likes.VideoID, life time.Duration) string {
-		ticket, _ := tickets.Sign(video, time.Now().Add(life))
+		ticket, _ := tickets.Sign(auth.LikeAndSee, video, time.Now().Add(life))
 		return ticket
 	}
 	at, server, user := openSite(t, "COUNTER_TICKET_SECRET="+tickets.Secret, "COUNTER_VIDEO_IDS=cat|dog")

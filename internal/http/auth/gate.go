@@ -18,6 +18,7 @@ const (
 	Read          Use = iota // of its counts
 	AnonymousLike            // or an anonymous unlike, or a guest's like
 	UsersLike
+	Hearts // repeated anonymous likes
 )
 
 // LikeBy returns the use of a viewer's like. Only a user may bring a [Verifier.MoveTicket], since a guest would get a
@@ -141,5 +142,5 @@ func (v *Verifier) MoveTicket(ctx context.Context, viewer string, video likes.Vi
 	if secrets == nil {
 		return ""
 	}
-	return secrets.stamps[0].sign(movePrefix+strconv.FormatInt(now.Add(moveLife).Unix(), 10), video)
+	return secrets.stamps[0].sign(string(onlyMove)+strconv.FormatInt(now.Add(moveLife).Unix(), 10), video)
 }

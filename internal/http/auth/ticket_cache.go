@@ -21,7 +21,7 @@ type signedTicket struct {
 	text   string
 	video  likes.VideoID
 	expiry int64
-	moves  bool
+	grant  *grant
 }
 
 func newTicketCache() *ticketCache { return &ticketCache{seed: maphash.MakeSeed()} }

@@ -20,7 +20,7 @@ import (
 
 // Tickets configures tickets. A ticket is the site's word that a visitor may like and see one video. It is the text
 // EXPIRY.MAC, in which EXPIRY is Unix seconds, or 0 for never, and MAC is the HMAC-SHA256 of EXPIRY.ID in base64url.
-// Sites keep tickets in their pages, so that form must never change.
+// EXPIRY may begin with a [Kind]. Sites keep tickets in their pages, so that form must never change.
 type Tickets struct {
 	Secret       string
 	SecondSecret string // verifies as Secret does, but never signs
@@ -47,7 +47,7 @@ func (t Tickets) check() error {
 }
 
 // Sign returns the ticket for a video. With the zero time, it never expires.
-func (t Tickets) Sign(video likes.VideoID, expires time.Time) (string, error) {
+func (t Tickets) Sign(kind Kind, video likes.VideoID, expires time.Time) (string, error) {
 	if t.Secret == "" {
 		return "", errors.New("there is no secret to sign with: set COUNTER_TICKET_SECRET as the API has it")
 	}
@@ -58,7 +58,7 @@ func (t Tickets) Sign(video likes.VideoID, expires time.Time) (string, error) {
 	if expiry > lastExpiry {
 		return "", errors.New("a ticket cannot expire that late: choose one that never expires")
 	}
-	return newStamp(t.Secret).sign(strconv.FormatInt(expiry, 10), video), nil
+	return newStamp(t.Secret).sign(string(kind)+strconv.FormatInt(expiry, 10), video), nil
 }
 
 const (
@@ -66,11 +66,9 @@ const (
 	lastExpiry = 9_999_999_999
 	macLength  = 43
 	// MaxTicket is the length of the longest ticket.
-	MaxTicket = len(movePrefix+"9999999999.=") + macLength
+	MaxTicket = len("h9999999999.=") + macLength
 
-	// movePrefix begins the expiry of a ticket that only moves a guest's like. The MAC covers it.
-	movePrefix = "m"
-	moveLife   = time.Hour
+	moveLife = time.Hour
 )
 
 // keyring returns the keyring with the secrets, or nil if tickets are off.
@@ -161,14 +159,13 @@ type ticketFault string
 const (
 	noFault       ticketFault = ""
 	missingTicket ticketFault = "is missing: send the one that the site has made, in the order of the ids"
-	malformed     ticketFault = "has the wrong form: send the expiry in Unix seconds, a period, and the MAC in 43 characters of base64url"
-	wrongTicket   ticketFault = "is not for this video, or is not signed with COUNTER_TICKET_SECRET: sign EXPIRY.ID, and send tickets in the order of the ids"
+	malformed     ticketFault = "has the wrong form: send the letter s, l or h, or none, then the expiry in Unix seconds, a period, and the MAC in 43 characters of base64url"
+	wrongTicket   ticketFault = "is not for this video, or is not signed with COUNTER_TICKET_SECRET: sign EXPIRY.ID with the letter, if any, and send tickets in the order of the ids"
 	expiredTicket ticketFault = "has expired: get a new one from the site"
 	notInSeconds  ticketFault = "has an expiry after the year 2286: write it in seconds, not in milliseconds"
-	onlyMoves     ticketFault = "only moves a guest's like to a user: get one from the site"
 )
 
-var ticketForm = regexp.MustCompile(`^m?[0-9]+\.[\w-]{43}=?$`)
+var ticketForm = regexp.MustCompile(`^[0-9]+\.[\w-]{43}=?$`)
 
 // verifyTicket returns the expiry of a ticket, or its fault.
 func (s *keySet) verifyTicket(video likes.VideoID, ticket string, use Use, now int64) (int64, ticketFault) {
@@ -180,8 +177,8 @@ func (s *keySet) verifyTicket(video likes.VideoID, ticket string, use Use, now i
 		return 0, notInSeconds
 	case t.expiry != 0 && t.expiry <= now:
 		return 0, expiredTicket
-	case t.moves && use != UsersLike:
-		return 0, onlyMoves
+	case !t.grant.allows(use):
+		return 0, t.grant.otherwise
 	}
 	return t.expiry, noFault
 }
@@ -195,14 +192,14 @@ func (s *keySet) readTicket(video likes.VideoID, ticket string) (*signedTicket, 
 		return known, noFault
 	}
 	head, mac, _ := strings.Cut(ticket, ".")
-	digits, moves := strings.CutPrefix(head, movePrefix)
-	expiry, err := strconv.ParseUint(digits, 10, 63)
+	kind := KindOf(head)
+	expiry, err := strconv.ParseUint(head[len(kind):], 10, 63)
 	if err == nil && s.signed(head, video, strings.TrimSuffix(mac, "=")) {
-		t := &signedTicket{text: ticket, video: video, expiry: int64(expiry), moves: moves}
+		t := &signedTicket{text: ticket, video: video, expiry: int64(expiry), grant: grants[kind]}
 		s.known.put(t)
 		return t, noFault
 	}
-	if !ticketForm.MatchString(ticket) {
+	if !ticketForm.MatchString(ticket[len(kind):]) {
 		return nil, malformed
 	}
 	return nil, wrongTicket

@@ -25,7 +25,7 @@ func ticketVerifier(t testing.TB, tickets auth.Tickets) *auth.Verifier {
 }
 
 func ticket(t testing.TB, secret string, video likes.VideoID, expires time.Time) string {
-	text, err := auth.Tickets{Secret: secret}.Sign(video, expires)
+	text, err := auth.Tickets{Secret: secret}.Sign(auth.LikeAndSee, video, expires)
 	if err != nil {
 		t.Fatal(err)
 	}
