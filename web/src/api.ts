@@ -115,6 +115,14 @@ export class Api {
     return { is: answer.status === 429 ? 'refused' : 'unanswered', why, again }
   }
 
+  /** Takes in what has become of a like that another client of this page has sent. */
+  heard(like: 'confirmed' | 'delayed'): void {
+    if (like === 'confirmed') return this.#ready()
+    if ('why' in this.health.get()) return // that reason says more
+    this.#fail({ is: 'refusing', why: 'the API has not confirmed a like, and the page keeps sending it' })
+    this.retry() // the list shows whether the API answers at all
+  }
+
   /** Requests a part of the videos whose title or id contains `q`. The message of an error is the reason to show. */
   find({ q, offset, limit }: { q: string; offset: number; limit: number }): Promise<Part> {
     return this.#part(new URLSearchParams({ ...(q && { q }), offset: String(offset), limit: String(limit) }))

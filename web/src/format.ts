@@ -1,5 +1,7 @@
 // Formats numbers, times and titles for the page.
 
+import { wallTime } from './overview/zone'
+
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 
 /** Formats 12345 as 12,345, and an unknown number as a dash. */
@@ -22,33 +24,39 @@ export function length(ms: number): string {
 /** Returns what a column of the like generator's plan is called: 'minute' if it lasts a minute, else 'window'. */
 export const part = (ms: number): 'minute' | 'window' => (ms === minute ? 'minute' : 'window')
 
-const minutes = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' })
-const seconds = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' })
-const tenths = new Intl.DateTimeFormat('en-GB', {
-  hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 1,
-})
+/** Returns a function that formats a time of day, in the zone `tz` or else in the browser's. */
+function timeOfDay(more: Intl.DateTimeFormatOptions): (at: number, tz?: string) => string {
+  const options = { hour: '2-digit', minute: '2-digit', ...more } as const
+  const local = new Intl.DateTimeFormat('en-GB', options)
+  let utc: Intl.DateTimeFormat | undefined
+  return (at, tz) => (tz ? (utc ??= new Intl.DateTimeFormat('en-GB', { ...options, timeZone: 'UTC' })).format(wallTime(at, tz)) : local.format(at))
+}
+
+const minutes = timeOfDay({})
+const seconds = timeOfDay({ second: '2-digit' })
+const tenths = timeOfDay({ second: '2-digit', fractionalSecondDigits: 1 })
 
 /**
  * Formats the start and end of a window: 10:04–10:05. If a window does not last whole minutes, the seconds are shown as
  * well. The end then omits the leading fields that it shares with the start: 10:04:06–08, 10:04:40–06:20,
  * 10:59:40–11:01:20.
  */
-export function bounds({ start, end }: { start: number; end: number }): string {
-  if ((end - start) % minute === 0) return `${minutes.format(start)}–${minutes.format(end)}`
+export function bounds({ start, end }: { start: number; end: number }, tz?: string): string {
+  if ((end - start) % minute === 0) return `${minutes(start, tz)}–${minutes(end, tz)}`
   const format = (end - start) % second === 0 ? seconds : tenths
-  const [from, to] = [format.format(start), format.format(end)]
+  const [from, to] = [format(start, tz), format(end, tz)]
   if (from.slice(0, 2) !== to.slice(0, 2)) return `${from}–${to}`
   return `${from}–${from.slice(0, 5) === to.slice(0, 5) ? to.slice(6) : to.slice(3)}`
 }
 
 /** Formats a window for a narrow column: 10:04–10:05. With seconds, only the end has room: to 10:04:08. */
-export function shortBounds({ start, end }: { start: number; end: number }): string {
-  if ((end - start) % minute === 0) return bounds({ start, end })
-  return `to ${((end - start) % second === 0 ? seconds : tenths).format(end)}`
+export function shortBounds({ start, end }: { start: number; end: number }, tz?: string): string {
+  if ((end - start) % minute === 0) return bounds({ start, end }, tz)
+  return `to ${((end - start) % second === 0 ? seconds : tenths)(end, tz)}`
 }
 
 /** An instant to the minute: 12:47. */
-export const clock = (at: number): string => minutes.format(at)
+export const clock = (at: number): string => minutes(at)
 
 const days = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'numeric' })
 
@@ -65,7 +73,7 @@ export const zone = (): string => {
 }
 
 /** An instant to the second: 12:47:02. */
-export const time = (at: number): string => seconds.format(at)
+export const time = (at: number): string => seconds(at)
 
 /** A past instant: 12:47:02, or Dec 27, 12:47 once it is old enough to be mistaken for a time of today. */
 export const past = (at: number, now: number): string => (now - at < 12 * hour ? time(at) : dayAndClock(at))
@@ -99,7 +107,7 @@ export const readable = (id: string): string => plain(id.replace(/(%[89a-f][\da-
 
 /** Returns a video's title. If the title is only a long id in hex, returns “Video” and the beginning of the id. */
 export const shortTitle = ({ id, title }: { id: string; title: string }): string =>
-  title === id && /^[\da-f-]{25,}$/i.test(id) ? `Video ${id.slice(0, 8)}` : title
+  title === id && /^[\da-f-]{25,}$/i.test(id) ? `Video ${id.slice(0, 8)}` : readable(title)
 
 /** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`

@@ -7,3 +7,14 @@ const utf8 = new TextEncoder()
  */
 export const addressable = (id: string): boolean =>
   !/^\.{0,2}$|[\p{Cc}\p{Cs}]/u.test(id) && utf8.encode(id).length <= longestId
+
+/**
+ * Returns the ids that a typed text may mean, the text itself first. Sites keep paths percent-encoded, in capital or in
+ * small letters, but an address bar shows and takes them decoded.
+ */
+export function spellings(typed: string): string[] {
+  if (!addressable(typed)) return []
+  const encoded = typed.replace(/[^!-~]+/g, encodeURIComponent)
+  const small = typed.replace(/[^!-~]+/g, (text) => encodeURIComponent(text).toLowerCase())
+  return [...new Set([typed, encoded, small])].filter(addressable)
+}

@@ -14,6 +14,8 @@ const byProxy = ({ status, redirected, headers }: Response, json: unknown): bool
  */
 export class Key {
   readonly value = new Store(recall('session', 'key', String) ?? recall('local', 'key', String))
+  /** Whether `value` is a server key. */
+  readonly writes = new Store(recall('session', 'key', String) !== undefined)
   readonly #address: Address
 
   constructor(address: Address) {
@@ -56,12 +58,14 @@ export class Key {
     }
     if (!wanted()) return undefined
     remember(caller.reader ? 'local' : 'session', 'key', key)
+    this.writes.set(!caller.reader)
     this.value.set(key)
     return undefined
   }
 
   forget(): void {
     for (const store of ['session', 'local'] as const) remember(store, 'key', undefined)
+    this.writes.set(false)
     this.value.set(undefined)
   }
 }

@@ -2,7 +2,7 @@ import type { Gateway, VideoCounts } from '../client/src/gateway'
 import type { Api, Part } from './api'
 import { Failures, theOrder } from './failures'
 import { readable } from './format'
-import { addressable } from './ids'
+import { addressable, spellings } from './ids'
 import { recall, remember } from './storage'
 import { Store } from './store'
 import { net, windowNames, type Video } from './types'
@@ -44,7 +44,7 @@ export class Listing {
   #request: ReturnType<typeof setTimeout> | undefined
   #ordered: Order | undefined // the order for which #likes were requested
   #likes: ReadonlyMap<string, number> = new Map()
-  #liked: Video | undefined // the last search that was the id of a liked video
+  #liked: { search: string; video: Video } | undefined // the last search that was the id of a liked video
   #timer: ReturnType<typeof setTimeout> | undefined
 
   /**
@@ -127,11 +127,12 @@ export class Listing {
 
   /** Asks the gateway whether the search is the id of a liked video, which the list may lack. */
   async #lookForId(): Promise<void> {
-    const id = this.search.get().trim()
-    if (!addressable(id)) return
-    const counts = await this.#gateway().counts([id]).catch(() => undefined)
-    if (!counts?.videos[0]?.total || id !== this.search.get().trim()) return
-    this.#liked = { id, title: id }
+    const search = this.search.get().trim()
+    if (!addressable(search)) return
+    const counts = await this.#gateway().counts(spellings(search)).catch(() => undefined)
+    const id = counts?.videos.find(({ total }) => total)?.id
+    if (id === undefined || search !== this.search.get().trim()) return
+    this.#liked = { search, video: { id, title: id } }
     this.#arrange()
   }
 
@@ -173,8 +174,8 @@ export class Listing {
 
   #set(found: Found): void {
     this.#outdated = false
-    const liked = this.#liked
-    if (liked?.id === found.search && found.videos.length === found.total && !found.videos.some(({ id }) => id === liked.id)) {
+    const liked = this.#liked?.search === found.search && this.#liked.video
+    if (liked && found.videos.length === found.total && !found.videos.some(({ id }) => id === liked.id)) {
       found = { ...found, videos: [liked, ...found.videos], total: found.total + 1 }
     }
     const { videos, total, offset, search } = this.found.get()
@@ -199,11 +200,11 @@ const plainForms = ['', ...'abcdefghijklmnopqrstuvwxyz', 'ae', 'oe']
 const plainFormOf = new Map<string, string>()
 
 /**
- * Returns a text without accents, in small letters, and with the quotes and dashes of a keyboard. The collator knows
- * that ł is an l, and which marks are accents rather than vowels.
+ * Returns a text in small letters, with the dash of a keyboard, and without accents, quotes and the punctuation of
+ * sentences. The collator knows that ł is an l, and which marks are accents rather than vowels.
  */
 function folded(text: string): string {
-  const typed = text.replace(/[‘’‚ʼ´`′]/g, "'").replace(/[“”„«»″]/g, '"').replace(/\p{Pd}/gu, '-')
+  const typed = text.replace(/['‘’‚ʼ´`′"“”„«»″.…,;:!?()]/g, '').replace(/\p{Pd}/gu, '-')
   return typed.normalize('NFKD').toUpperCase().toLowerCase().replace(/[^ -~\s]/gu, (sign) => {
     if (!plainFormOf.has(sign)) plainFormOf.set(sign, plainForms.find((form) => english.compare(form, sign) === 0) ?? sign.replace('ς', 'σ'))
     return plainFormOf.get(sign)!

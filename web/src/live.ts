@@ -59,6 +59,8 @@ export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
   /** Tracks signs of life on the socket. It ignores HTTP answers, because they arrive even if the socket is dead. */
   readonly pulse = new Pulse()
+  /** True while more videos are wanted than the gateway allows, so that the last ones get no counts. */
+  readonly overfull = new Store(false)
   readonly #clock: Clock
   readonly #videos = new Map<string, Watched>()
   readonly #listeners = new Set<Listener>()
@@ -147,7 +149,9 @@ export class LiveCounts {
    * sent the current counts of each video, or false if it failed to send them.
    */
   watch(ids: readonly string[]): Promise<boolean> {
-    const list = ids.filter(addressable).slice(0, this.#config.maxRooms)
+    const wanted = ids.filter(addressable)
+    const list = wanted.slice(0, this.#config.maxRooms)
+    this.overfull.set(list.length < wanted.length)
     const same = list.length === this.#watched.length && list.every((id, i) => id === this.#watched[i])
     const watched = new Set(list)
     for (const id of this.#watched) if (!watched.has(id)) this.#video(id).leftAt = this.#clock.now()

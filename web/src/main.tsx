@@ -11,6 +11,7 @@ import './style/trending.css'
 import './style/listing.css'
 import './style/video.css'
 import './style/key-form.css'
+import './style/touch.css'
 import './style/forced.css'
 
 const services = new Services()

@@ -7,6 +7,7 @@ import { KeyForm } from './ui/key-form'
 import { ListingControls } from './ui/listing-controls'
 import { Generator, Overview } from './ui/on-demand'
 import { Pager } from './ui/pager'
+import { useReadOnly } from './ui/read-only'
 import { GeneratorTitle, OverviewTitle, Title, Top } from './ui/shell'
 import { Shown } from './ui/shown'
 import { Trending } from './ui/trending'
@@ -115,14 +116,15 @@ function OverviewPage() {
 /** The page of the like generator. Its script is loaded only here, and only if the generator is enabled. */
 function GeneratorPage() {
   const services = useServices()
-  const { generator, anonymous } = useStore(services.address.config)
+  const { generator } = useStore(services.address.config)
+  const readOnly = useReadOnly()
   const videos = useStore(services.videos)
   useTitle('Like generator')
   return (
     <section className="generator" aria-labelledby="generator-title">
       <Back />
       <GeneratorTitle />
-      {anonymous === 'off' && <p className="empty">The generator sends anonymous likes, and COUNTER_ANONYMOUS is off here.</p>}
+      {readOnly && <p className="empty">The generator sends anonymous likes, and {readOnly}.</p>}
       {generator && !videos && <NotLoaded />}
       {generator && videos && (
         <Suspense>

@@ -35,6 +35,12 @@ export class Route {
     scrollTo(0, 0)
   }
 
+  /** Shows another view in place of this one, with the same query. */
+  replace(view: View): void {
+    history.replaceState(history.state, '', this.of(view) + location.search)
+    this.view.set(view)
+  }
+
   /** Returns a parameter of the address, or ''. */
   parameter(name: string): string {
     return new URL(location.href).searchParams.get(name) ?? ''

@@ -8,6 +8,7 @@ import { Catalog } from './catalog'
 import { Clock } from './clock'
 import { Failures } from './failures'
 import { Hearts, keptName } from './hearts'
+import { spellings } from './ids'
 import { Key } from './key'
 import { Listing } from './listing'
 import { LiveCounts } from './live'
@@ -16,7 +17,7 @@ import { Route } from './route'
 import { Trending } from './trending'
 import type { Video } from './types'
 import { Store } from './store'
-import { number, plain } from './format'
+import { number, readable } from './format'
 
 const firstShown = 12
 const tableRows = 50
@@ -92,7 +93,7 @@ export class Services {
     this.route.view.subscribe(() => void this.watch())
     // This subscription precedes the listing's own, so that the listing's last step is to wait for more typing.
     this.listing.search.subscribe(() => this.first.set(0))
-    this.#keepSearch()
+    this.#keepListing()
     this.listing.start()
     this.#announceSearches()
     this.listing.order.subscribe(() => this.first.set(0))
@@ -111,6 +112,7 @@ export class Services {
     if (this.address.config.get().api !== '') this.api.start()
     this.key.value.subscribe(() => this.api.retry())
     this.key.start()
+    for (const each of [this.route.view, this.key.value, this.address.config]) each.subscribe(() => void this.#respell())
     this.hearts.start()
     this.api.health.subscribe(() => this.api.health.get().is === 'ready' && this.hearts.retry())
     addEventListener('online', () => this.hearts.retry())
@@ -166,7 +168,7 @@ export class Services {
 
   /** Returns a video's title. If the video is not in the list, returns its id. */
   titleOf(id: string): string {
-    return this.videoOf(id)?.title ?? plain(id)
+    return readable(this.videoOf(id)?.title ?? id)
   }
 
   #lookUp(): void {
@@ -176,18 +178,38 @@ export class Services {
     this.catalog.want(held && this.api.more.get() > 0 ? ids.filter((id) => !held.some((video) => video.id === id)) : [])
   }
 
-  /** Keeps the search in the address of the list, where it outlasts a reload. */
-  #keepSearch(): void {
+  /** Leads from the page of an id that nobody knows to that of its percent-encoded spelling, if that is listed or liked. */
+  async #respell(): Promise<void> {
+    const view = this.route.view.get()
+    const ids = typeof view === 'object' ? spellings(view.video) : []
+    if (ids.length < 2) return
+    const answers = await Promise.all([this.api.lookUp(ids), this.gateway().counts(ids)]).catch(() => undefined)
+    if (!answers || view !== this.route.view.get()) return
+    const [listed, { videos }] = answers
+    const known = [...listed, ...videos.filter(({ total }) => total !== 0)]
+    const video = ids.find((id) => known.some((each) => each.id === id))
+    if (video !== undefined && video !== ids[0]) this.route.replace({ video })
+  }
+
+  /** Keeps the search and the place of the first shown video in the address of the list, where they outlast a reload. */
+  #keepListing(): void {
     const { search } = this.listing
-    const write = () => this.route.view.get() === 'list' && this.route.setParameter('q', search.get())
-    // After a reload of another view, only the address that Back returns to still has the search.
+    const write = () => {
+      if (this.route.view.get() !== 'list') return
+      this.route.setParameter('q', search.get())
+      this.route.setParameter('first', this.first.get() > 0 ? String(this.first.get() + 1) : '')
+    }
+    // After a reload of another view, only the address that Back returns to still has them.
     const enter = () => {
-      const q = this.route.view.get() === 'list' && this.route.parameter('q')
+      if (this.route.view.get() !== 'list') return
+      const [q, first] = [this.route.parameter('q'), this.route.parameter('first')]
       if (q) search.set(q)
-      else write()
+      if (/^[1-9]\d{0,8}$/.test(first)) this.first.set(Number(first) - 1)
+      write()
     }
     enter()
     search.subscribe(write)
+    this.first.subscribe(write)
     this.route.view.subscribe(enter)
   }
 

@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { LikeState } from '../client/src/viewer'
 import type { Address } from '../src/address'
 import { Api } from '../src/api'
+import { watchHeart } from '../src/heart-watch'
 import type { Config } from '../src/types'
 import { Store } from '../src/store'
 
@@ -95,4 +97,21 @@ test.each([
 ])('with Retry-After %j, a like is sent again after %d ms', async (header, again) => {
   browser(() => new Response('', { status: 503, headers: header === undefined ? {} : { 'Retry-After': header } }))
   expect(await new Api(address).like({ id: 'v', key: 'k' })).toMatchObject({ is: 'unanswered', again })
+})
+
+test('the health follows the clicks of a viewer, also after their button has left the page', async () => {
+  browser(list)
+  const it = new Api(address)
+  const stop = vi.fn()
+  let changed: (state: LikeState) => void
+  const leave = watchHeart({ follow: (_, listener) => ((changed = listener), stop) }, 'v', it)
+  const after = async (state: Partial<LikeState>) => {
+    changed(state as LikeState)
+    await vi.advanceTimersByTimeAsync(1000)
+    return [it.health.get().is, stop.mock.calls.length]
+  }
+  expect(await after({ pending: false })).toEqual(['connecting', 0])
+  expect(await after({ pending: true, delayed: true })).toEqual(['refusing', 0])
+  leave()
+  expect(await after({ pending: false })).toEqual(['ready', 1])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { readVideos } from '../src/types'
-import { bounds, left, length, part, past, plain, quoted, shortTitle } from '../src/format'
+import { bounds, left, length, part, past, plain, quoted, shortBounds, shortTitle } from '../src/format'
 
 const second = 1000
 const minute = 60 * second
@@ -47,4 +47,14 @@ test('only an id that says nothing is shortened', () => {
 test('a past instant has its day once it is twelve hours old', () => {
   expect(past(at(9, 5, 7), at(21, 5))).toBe('09:05:07')
   expect(past(at(9, 5, 7), at(21, 6))).toBe('Nov 22, 09:05')
+})
+
+test('a window is shown in the time zone of the address', () => {
+  const start = Date.UTC(2026, 10, 22, 10, 4)
+  expect(shortBounds({ start, end: start + minute }, 'Asia/Kolkata')).toBe('15:34–15:35')
+  expect(shortBounds({ start, end: start + 2 * second }, 'UTC-3')).toBe('to 07:04:02')
+})
+
+test('a percent-encoded id is shown with its letters', () => {
+  expect(shortTitle({ id: '/caf%C3%A9/', title: '/caf%C3%A9/' })).toBe('/café/')
 })

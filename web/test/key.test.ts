@@ -24,3 +24,14 @@ test.for([
   vi.stubGlobal('fetch', async (_: string, init: RequestInit) => answer(init))
   expect([await key.enter('key'), !!key.value.get()]).toEqual([expect.stringMatching(says), kept])
 })
+
+test('only a server key lets the page write', async () => {
+  const key = new Key({ of: (path: string) => path } as Address)
+  for (const [caller, writes] of [[{ reader: 'owner' }, false], [{ server: 'shop' }, true]] as const) {
+    vi.stubGlobal('fetch', async () => Response.json(caller))
+    await key.enter('key')
+    expect(key.writes.get()).toBe(writes)
+  }
+  key.forget()
+  expect(key.writes.get()).toBe(false)
+})

@@ -16,6 +16,7 @@ test('a search matches words in any order, ignores accents, and also matches ids
 test.for([
   ["grandma's", 'Grandma’s', true], ['grandma’s', "Grandma's", true], ['lodz', 'Łódź', true], ['strasse', 'Straße', true],
   ["don't", 'Don´t', true], ['"live"', '“Live”', true], ['a-z', 'A–Z', true],
+  ['"rhubarb pie"', 'Rhubarb pie', true], ['rhubarb,', 'Rhubarb pie', true], ['grandmas', 'Grandma’s', true], ['(pie).', 'Pie', true], ['c++', 'Cats', false],
   ['soren', 'Søren', true], ['οδοσ', 'Οδός', true], ['किताब', 'किताब', true], ['किताब', 'कुतुब', false], ['猫', '犬', false],
 ] as const)('whether %s finds %s is %s', ([search, title, finds]) => {
   expect(matching([{ id: '1', title }], search).length > 0).toBe(finds)

@@ -30,7 +30,8 @@ test.for(zones)('%s: a day begins with its first instant, also if the clock skip
 test('a zone may be spelled as for the gateway', () => {
   const offsets = { '+05:30': 5.5, '-0330': -3.5, 'UTC+2': 2, 'gmt-8': -8, z: 0, 'europe/berlin': 1, 'Etc/GMT+5': -5 }
   for (const [tz, hours] of Object.entries(offsets)) expect(midnight('2026-01-01', tz), tz).toBe(Date.UTC(2026, 0) - hours * hour)
-  expect(isZone('Mars/Olympus')).toBe(false)
+  expect(Object.keys(offsets).filter((tz) => !isZone(tz))).toEqual([])
+  expect(['Mars/Olympus', 'PST', 'EST', 'PST8PDT', '+05:07'].filter(isZone)).toEqual([])
 })
 
 test.for([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { due, firstRow, minutes, readCell, sum, withDraft } from '../src/generator/plan'
-import { readPaste } from '../src/generator/paste'
+import { isOneCell, readPaste } from '../src/generator/paste'
 
 test('a new row has the default numbers, all raised by the same amount from 0 to 19', () => {
   expect(firstRow(() => 0)).toEqual([10, 20, 30, 40, 50, 11, 21, 31, 41, 51])
@@ -41,6 +41,11 @@ describe('pasting', () => {
 
   test.each(['12,5\n7,25', '1 500\n2 300', '10,200\n20,300', '10,20'])('%j is asked about', (text) => {
     expect(readPaste(text)).toEqual({ wrong: expect.stringContaining('one number or two?') })
+  })
+
+  test('a number among empty cells is a range', () => {
+    expect(['40', ' 1,000 ', '40\r\n', '\t\t40', '40\t', '\n\n40\n', '40\n\n'].map(isOneCell)).toEqual([true, true, true, false, false, false, false])
+    expect(['\t\t40', '\n\n40\n'].map(readPaste)).toEqual([{ rows: [[0, 0, 40]] }, { rows: [[0], [0], [40]] }])
   })
 
   test('if one cell is wrong, nothing is pasted', () => {

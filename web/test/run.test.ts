@@ -284,6 +284,24 @@ test('a window without likes is settled even if the page connected after it bega
   expect(ledger.book.get().lines[0]![0]).toMatchObject({ counted: 0, settled: true })
 })
 
+test('a window is read from the history if the shown videos have displaced one of the plan', async () => {
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 2, generator: true }, new Clock())
+  live.connection.set({ is: 'live' })
+  const at = (minutes: number) => new Date(start + minutes * minute).toISOString()
+  const start = Date.now()
+  const history = async () => ({ as_of: at(2), complete_since: at(-60), counts: [{ start: at(0), end: at(1), count: 40, late: 0, total: 40 }] }) as never
+  const ledger = new Ledger(live, () => windows.map((w) => w.ms), Date.now, () => false, history)
+  ledger.follow('b')
+  ledger.planned(40, start)
+  ledger.sent(start)
+  void live.watch(['shown', 'a', 'b'])
+  await vi.advanceTimersByTimeAsync(2 * minute)
+  expect(ledger.book.get().lines[0]![0]).toMatchObject({ counted: undefined, settled: false })
+  void live.watch(['a', 'b'])
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(ledger.book.get().lines[0]![0]).toMatchObject({ counted: 40, settled: true })
+})
+
 test('a window whose final count did not come shows the last known count as a lower bound', async () => {
   const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
   const listens = vi.spyOn(live, 'listen')

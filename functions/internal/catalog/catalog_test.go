@@ -262,7 +262,7 @@ func TestSearchIgnoresAccents(t *testing.T) {
 		{ID: "6", Title: "Don´t “Live”"}, {ID: "/th%C3%A9/vert", Title: "Green"}})
 	for q, want := range map[string]string{
 		"grandma's": "1", "lodz": "2", "ŁÓDŹ": "2", "किताब": "4", "cafés": "5", "\u0301": "",
-		`don't "live"`: "6", "thé": "/th%C3%A9/vert",
+		`don't "live"`: "6", "thé": "/th%C3%A9/vert", "grandmas": "1", `"green"`: "/th%C3%A9/vert", "lodz,": "2",
 	} {
 		if pages, _ := walk(t, a, "?q="+url.QueryEscape(q)); fmt.Sprint(pages) != "[["+want+"]]" {
 			t.Errorf("%s finds %v, want %s", q, pages, want)

@@ -168,10 +168,12 @@ func decoded(id string) string {
 
 // plainForms has the characters that Unicode does not decompose, but that people type in a plain form.
 var plainForms = map[rune]string{
-	'‘': "'", '’': "'", '‚': "'", 'ʼ': "'", '´': "'", '′': "'",
-	'“': `"`, '”': `"`, '„': `"`, '«': `"`, '»': `"`, '″': `"`, '‐': "-", '‑': "-", '–': "-", '—': "-",
+	'‐': "-", '‑': "-", '–': "-", '—': "-",
 	'ł': "l", 'ø': "o", 'đ': "d", 'ħ': "h", 'ß': "ss", 'æ': "ae", 'œ': "oe",
 }
+
+// punctuation is what a search ignores, as the page's own search does.
+const punctuation = "'‘’‚ʼ´`′\"“”„«»″.…,;:!?()"
 
 // folded has the form in which a search compares each character up to the end of Latin, Greek, Cyrillic and
 // punctuation. Package x/text/search knows more rules, but collates, which a million titles would make slow.
@@ -179,7 +181,7 @@ var folded = sync.OnceValue(func() []string {
 	isAccent := func(c rune) bool { return '\u0300' <= c && c <= '\u036f' }
 	forms := make([]string, 0x2200)
 	for i := range rune(len(forms)) {
-		if isAccent(i) {
+		if isAccent(i) || strings.ContainsRune(punctuation, i) {
 			continue
 		}
 		c, parts := i, norm.NFD.PropertiesString(string(i)).Decomposition()
@@ -195,16 +197,14 @@ var folded = sync.OnceValue(func() []string {
 // oneCase returns a letter in lower case. The way through upper case also joins σ and ς.
 func oneCase(c rune) rune { return unicode.ToLower(unicode.ToUpper(c)) }
 
-// appendFolded appends a text in one letter case, and without the accents of Latin, Greek and Cyrillic.
+// appendFolded appends a text in one letter case, without [punctuation] and the accents of Latin, Greek and Cyrillic.
 func appendFolded(dst []byte, s string) []byte {
 	forms := folded()
 	for _, c := range s {
 		switch {
 		case 'A' <= c && c <= 'Z':
 			dst = append(dst, byte(c-'A'+'a'))
-		case c == '`':
-			dst = append(dst, '\'')
-		case c < utf8.RuneSelf:
+		case 'a' <= c && c <= 'z', c < utf8.RuneSelf && forms[c] != "":
 			dst = append(dst, byte(c))
 		case int(c) < len(forms):
 			dst = append(dst, forms[c]...)

@@ -94,11 +94,12 @@ export class Ledger {
     const look = () => {
       // The state 'stale' is treated as connected: the counts then arrive late, but the page does not miss any.
       const { is } = live.connection.get()
-      const connected = is === 'live' || is === 'stale'
+      const connected = (is === 'live' || is === 'stale') && !live.overfull.get()
       if (connected !== this.#completeSince < Number.MAX_SAFE_INTEGER) this.#completeSince = connected ? now() : Number.MAX_SAFE_INTEGER
       this.#change()
     }
     live.connection.subscribe(look)
+    live.overfull.subscribe(look) // the shown videos displace those of the plan
     look() // counts may already be live when the generator's page creates the ledger
     live.listen({
       // Skip windows without likes: they never get a final count, so their lines would never be settled.
@@ -191,7 +192,7 @@ export class Ledger {
 
   /** Reads the closed windows whose final counts the page may have missed, until it has them. */
   async #fill(): Promise<void> {
-    if (!this.#history || this.#filling || this.#tooMany() || this.#live.connection.get().is !== 'live') return
+    if (!this.#history || this.#filling || this.#tooMany() || this.#live.overfull.get() || this.#live.connection.get().is !== 'live') return
     const gaps = this.#pages.map((pages, row) => [...pages].filter(([start, page]) => {
       const line = this.#line(row, start, page)
       return !page.read && this.#now() > line.end + closingTime && !(line.settled && this.#heardAll(line))

@@ -4,6 +4,9 @@ import { readCell } from './plan'
 
 export type Pasted = { rows: number[][] } | { wrong: string }
 
+/** Reports whether a text is one cell with a number. Empty cells around a number make it a range. */
+export const isOneCell = (text: string): boolean => !/[\t\r\n]/.test(text.replace(/\r?\n$/, '')) && 'value' in readCell(text)
+
 /** An empty cell has no likes. */
 export function readPaste(text: string): Pasted {
   if (text === '') return { wrong: 'Nothing was pasted: the clipboard has no text.' }

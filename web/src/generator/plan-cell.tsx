@@ -1,6 +1,6 @@
 import { memo, useId, useRef, useState, type ClipboardEvent, type KeyboardEvent } from 'react'
 import { flushSync } from 'react-dom'
-import { readPaste } from './paste'
+import { isOneCell, readPaste } from './paste'
 import { readCell } from './plan'
 
 type Props = {
@@ -83,7 +83,7 @@ export const PlanCell = memo(function PlanCell(p: Props) {
   }
   const paste = (event: ClipboardEvent) => {
     const text = event.clipboardData.getData('text')
-    if (p.locked || 'value' in readCell(text)) return // a single number is pasted as text
+    if (p.locked || isOneCell(text)) return // a single number is pasted as text
     event.preventDefault()
     const pasted = readPaste(text)
     selectAfter(() => {

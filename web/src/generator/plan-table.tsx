@@ -2,7 +2,7 @@ import { memo, useRef, type KeyboardEvent } from 'react'
 import { useGrowing, useSelected, useStore } from '../hooks'
 import { many, useServices } from '../services'
 import type { Video } from '../types'
-import { number, part } from '../format'
+import { number, part, readable } from '../format'
 import { useGenerator } from './generator'
 import { minutes, sum, withDraft, type Row } from './plan'
 import { PlanCell } from './plan-cell'
@@ -89,7 +89,7 @@ const PlanRow = memo(function PlanRow({ video: { id, title }, i, name, move }: R
   return (
     <div role="row" className="plan-row">
       <span role="rowheader" className="plan-title" dir="auto" title={title}>
-        {title}
+        {readable(title)}
       </span>
       {columns.map((m) => (
         <span role="cell" key={m} className="plan-minute" data-m={m} data-name={`${name === 'minute' ? 'min' : 'no.'} ${m + 1}`} data-over={m < over}>

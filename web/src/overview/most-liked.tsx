@@ -32,9 +32,9 @@ export function MostLiked({ answer, trouble, busy }: Props): ReactNode {
       <ol>
         {videos.map((video, i) => (
           <li key={video.id} value={places[i]} style={{ '--part': net(video) / net(videos[0]!) } as CSSProperties}>
-            <span className="trending-title" dir="auto" title={video.id} data-id={services.titleOf(video.id) === video.id}>
+            <span className="trending-title" dir="auto" title={video.id} data-id={services.titleOf(video.id) === readable(video.id)}>
               <VideoLink id={video.id} search={search}>
-                {readable(services.titleOf(video.id))}
+                {services.titleOf(video.id)}
               </VideoLink>
             </span>
             <b>{number(net(video))}</b>

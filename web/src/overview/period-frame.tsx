@@ -20,7 +20,7 @@ export function PeriodFrame({ selection, select, opening, children }: Props): Re
   if (!isZone(tz)) {
     return (
       <Trouble>
-        This browser does not know the time zone {quoted(tz)}.{' '}
+        The time zone {quoted(tz)} is unknown. Name a place, such as America/Los_Angeles, or an offset, such as -08:00.{' '}
         <button type="button" className="link" onClick={() => select({ tz: zone() })}>
           Use my time zone
         </button>

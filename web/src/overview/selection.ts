@@ -50,8 +50,7 @@ export function selectionOf(search: string | URLSearchParams, now = Date.now()):
  */
 export function selectionOfVideo(search: string): Selection {
   const stated = { period: undefined, tz: zone(), ...selectionOf(withoutLabels(search, ['period'])), section: '', compare: undefined }
-  const gatewayTakesZone = isZone(stated.tz) && /[/\d]|^(utc|gmt|z)$/i.test(stated.tz)
-  return stated.period || gatewayTakesZone ? stated : { ...stated, tz: zone() }
+  return stated.period || isZone(stated.tz) ? stated : { ...stated, tz: zone() }
 }
 
 function periodIn(text: string): Pick<Selection, 'period' | 'fault'> {

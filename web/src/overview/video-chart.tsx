@@ -14,17 +14,21 @@ import { Opening, PeriodFrame } from './period-frame'
 import { searchOf, selectionOfVideo, useSelection, type Select, type Selected, type Selection } from './selection'
 import { limitsOf } from './series'
 import { finalUntil, loadVideo, openCounts, openingOfVideo, videoBars } from './video'
+import { isZone } from './zone'
 
 const read = (): Selection => selectionOfVideo(location.search)
 
+type Props = { id: string; setSearch: (search: string) => void; setZone: (tz: string | undefined) => void }
+
 /**
  * The likes of a video in the period of the address. A plain address stays plain until the visitor chooses one.
- * `setSearch` gets the query that a link to this period needs.
+ * `setSearch` gets the query that a link to this period needs, and `setZone` the address's time zone.
  */
-export function VideoChart({ id, setSearch }: { id: string; setSearch: (search: string) => void }): ReactNode {
+export function VideoChart({ id, setSearch, setZone }: Props): ReactNode {
   const { selection, select, open } = useSelection(read)
   const { tz } = selection
   useEffect(() => setSearch(read().period ? searchOf(selection) : ''), [selection, setSearch])
+  useEffect(() => setZone(isZone(tz) ? tz : undefined), [tz, setZone])
   return (
     <PeriodFrame selection={selection} select={select} opening={<PlainAddress id={id} tz={tz} open={open} />}>
       {(period) => <Likes id={id} period={period} tz={tz} select={select} />}

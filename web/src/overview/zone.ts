@@ -22,8 +22,12 @@ function offsetAt(at: number, tz: string): number {
   return -Date.parse(`1970-01-01T00:00${offset}`)
 }
 
-/** Reports whether the browser knows a zone. For any other, the functions below throw. */
+/**
+ * Reports whether both the browser and the gateway take a zone. The gateway takes no abbreviation such as PST. The
+ * functions below throw for a zone that the browser does not know.
+ */
 export function isZone(tz: string): boolean {
+  if (fixedOffset(tz) === undefined && !/\/|^(utc|gmt)$/i.test(tz)) return false
   try {
     return Number.isFinite(offsetAt(0, tz))
   } catch {

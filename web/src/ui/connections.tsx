@@ -4,6 +4,7 @@ import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { ofList } from '../failures'
 import { past } from '../format'
+import { useReadOnly } from './read-only'
 
 /** The state of a lamp (a status indicator). `word` is its text, and `why` is a sentence about what is wrong. */
 type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; retry?: boolean }
@@ -12,8 +13,8 @@ type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; ret
 export function Connections() {
   const { address, api, live, statusText } = useServices()
   const counts = useCountsState()
-  const { anonymous, demo } = useStore(address.config)
-  const likes = likesState(useStore(api.health), anonymous === 'off')
+  const { demo } = useStore(address.config)
+  const likes = likesState(useStore(api.health), useReadOnly() !== undefined)
 
   useEffect(() => {
     if (counts.tone === 'waiting' || likes.tone === 'waiting') return

@@ -1,9 +1,11 @@
-import { useRef, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import '../../client/src/button'
 import { heart } from '../../client/src/heart'
+import { watchHeart } from '../heart-watch'
 import { isSaved } from '../hearts'
 import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
+import { useReadOnly } from './read-only'
 
 type Props = { id: string; title: string }
 
@@ -11,7 +13,9 @@ type Props = { id: string; title: string }
 export function LikeButton({ id, title }: Props) {
   const services = useServices()
   const viewer = useStore(services.viewer)
-  if (useStore(services.address.config).anonymous === 'off') return null
+  const readOnly = useReadOnly()
+  useEffect(() => (viewer && !readOnly ? watchHeart(viewer, id, services.api) : undefined), [viewer, readOnly, id, services])
+  if (readOnly) return null
   // The page shows the count elsewhere, from its own connection.
   return viewer ? <like-button class="like" count="off" video={id} subject={title} viewer={viewer} /> : <AnonymousButton id={id} title={title} />
 }

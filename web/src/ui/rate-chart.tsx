@@ -33,10 +33,12 @@ export const RateChart = memo(function RateChart({ history }: { history: History
         <path className="chart-bars" d={draw(true)} />
       </svg>
       <figcaption aria-hidden="true">
-        <span>{span}</span>
-        <span>
-          <b>{now === undefined ? '–' : rate(now)}</b>/s now
-        </span>
+        <span>last {span}</span>
+        {now !== undefined && (
+          <span>
+            <b>{rate(now)}</b> likes/s
+          </span>
+        )}
       </figcaption>
     </figure>
   )

@@ -4,7 +4,7 @@ import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
 import { likesOf } from '../trending'
 import { periodNames, windowNames, type Trending as Ranking } from '../types'
-import { bounds, dayAndClock, length, number, past } from '../format'
+import { bounds, dayAndClock, length, number, past, readable } from '../format'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
@@ -89,7 +89,7 @@ function useRanked(list: Ranking | undefined): { id: string; count: number }[] {
 /** Says which time a ranking covers. `row` is the index of the length that the viewer chose. */
 function period(ranking: Ranking & { row: number }, now: number): string {
   const { window, row, start, end, since = start } = ranking
-  if (periodNames[window] === 'all') return window === row || ranking.videos.length === 0 ? 'of all time' : 'of all time; no recent likes'
+  if (periodNames[window] === 'all') return window === row ? 'of all time' : ranking.videos.length > 0 ? 'of all time; no recent likes' : ''
   if (window !== row) return `in a longer window, ${bounds(ranking)}`
   if (window < windowNames.length) return `${end > now ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
   if (end > now) return `${since > start ? 'complete ' : ''}since ${dayAndClock(Math.max(since, start))}, to the last full minute`
@@ -111,7 +111,7 @@ function Rank({ id, count, most, title, search }: RankProps) {
     <li style={{ '--part': Math.min(1, (count ?? 0) / most) } as CSSProperties}>
       <span className="trending-title" dir="auto" title={title}>
         <VideoLink id={id} search={search}>
-          {title === id ? <LongId id={title} /> : title}
+          {title === readable(id) ? <LongId id={title} /> : title}
         </VideoLink>
       </span>
       <b>{number(count)}</b>

@@ -2,7 +2,7 @@ import { memo, useEffect, useRef, type CSSProperties } from 'react'
 import { useOnScreen } from '../hooks'
 import { useServices } from '../services'
 import type { Video } from '../types'
-import { number, shortTitle } from '../format'
+import { number, readable, shortTitle } from '../format'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
 import { RateChart } from './rate-chart'
@@ -28,7 +28,7 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
           <Thumbnail video={video} />
           <WatchLink video={video} />
           <div className="card-head">
-            <h3 dir="auto" title={title} data-id={title === video.id}>
+            <h3 dir="auto" title={title} data-id={title === readable(video.id)}>
               <VideoLink id={video.id}>{title}</VideoLink>
             </h3>
             <LikeButton id={video.id} title={title} />

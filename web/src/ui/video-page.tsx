@@ -17,6 +17,7 @@ export function VideoPage({ id }: { id: string }) {
   const services = useServices()
   const sheet = useRef<HTMLDivElement>(null)
   const [search, setSearch] = useState('')
+  const [tz, setZone] = useState<string>()
   const listed = useStore(services.videos) !== undefined
   const long = useStore(services.api.more) > 0
   const lookedUp = useStore(services.catalog.videos).has(id)
@@ -24,7 +25,7 @@ export function VideoPage({ id }: { id: string }) {
   const entry = services.videoOf(id)
   const known = entry !== undefined || (long ? lookedUp : listed)
   const title = services.titleOf(id)
-  const video = entry ?? { id, title }
+  const video = { ...entry, id, title }
   useTitle(title)
   useEffect(() => services.live.look(id), [services, id])
   // Wait for the video's entry: a title that arrived later would push down the content below it.
@@ -46,14 +47,14 @@ export function VideoPage({ id }: { id: string }) {
             <VideoTitle video={video} />
             <LikeButton id={id} title={title} />
           </div>
-          <VideoNumbers id={id} />
+          <VideoNumbers id={id} tz={tz} />
           <CountsTrouble />
         </div>
       </section>
       <section className="past video-past" aria-labelledby="past-title">
         <h2 id="past-title">Likes over time</h2>
         <Suspense>
-          <VideoChart id={id} setSearch={setSearch} />
+          <VideoChart id={id} setSearch={setSearch} setZone={setZone} />
         </Suspense>
       </section>
       <Share id={id} search={search} />
@@ -96,7 +97,7 @@ function VideoTitle({ video }: { video: Video }) {
   )
 }
 
-function VideoNumbers({ id }: { id: string }) {
+function VideoNumbers({ id, tz }: { id: string; tz: string | undefined }) {
   const { counts, connected, total, fresh } = useCounts(id)
   const text = number(total)
   return (
@@ -109,7 +110,7 @@ function VideoNumbers({ id }: { id: string }) {
       </p>
       <div className="windows">
         {[0, 1, 2].map((row) => (
-          <WindowNumber key={row} row={row} counts={counts} connected={connected} seen heading="h2" />
+          <WindowNumber key={row} row={row} counts={counts} connected={connected} seen heading="h2" tz={tz} />
         ))}
       </div>
     </div>

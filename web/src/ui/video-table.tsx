@@ -3,19 +3,21 @@ import { useOnScreen, useStore } from '../hooks'
 import { useServices } from '../services'
 import { windowNames, type Video } from '../types'
 import { running } from '../windows'
-import { length, number, shortTitle } from '../format'
+import { length, number, readable, shortTitle } from '../format'
 import type { Order } from '../listing'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
 import { useCountsTime } from './now'
 import { RateChart } from './rate-chart'
+import { useReadOnly } from './read-only'
 import { Thumbnail } from './video-media'
 import { VideoLink } from './view-link'
 
 /** The videos as a dense table. A click on a column's heading changes the order, unless the list is too long to sort. */
 export function VideoTable({ videos }: { videos: readonly Video[] }) {
   const { address } = useServices()
-  const { windows, anonymous } = useStore(address.config)
+  const { windows } = useStore(address.config)
+  const readOnly = useReadOnly()
   return (
     <table className="videos">
       <thead>
@@ -28,7 +30,7 @@ export function VideoTable({ videos }: { videos: readonly Video[] }) {
           <th scope="col" className="videos-chart">
             Last {length(windows[2]!.ms)}
           </th>
-          {anonymous !== 'off' && (
+          {!readOnly && (
             <th scope="col">
               <span className="unseen">Like</span>
             </th>
@@ -69,13 +71,14 @@ const Row = memo(function Row({ video }: { video: Video }) {
   useEffect(() => (seen ? live.look(video.id) : undefined), [live, seen, video.id])
   const { counts, connected, total, fresh } = useCounts(video.id)
   const { at: now } = useCountsTime(seen)
-  const { windows, anonymous } = useStore(address.config)
+  const { windows } = useStore(address.config)
+  const readOnly = useReadOnly()
   const title = shortTitle(video)
   return (
     <tr ref={row} data-video={video.id} data-stale={!fresh}>
       <th scope="row">
         <Thumbnail video={video} />
-        <span dir="auto" title={title} data-id={title === video.id}>
+        <span dir="auto" title={title} data-id={title === readable(video.id)}>
           <VideoLink id={video.id}>{title}</VideoLink>
         </span>
       </th>
@@ -91,7 +94,7 @@ const Row = memo(function Row({ video }: { video: Video }) {
         {number(total)}
       </td>
       <td className="videos-chart">{seen && <RateChart history={live.historyOf(video.id)} />}</td>
-      {anonymous !== 'off' && (
+      {!readOnly && (
         <td className="videos-like">
           <LikeButton id={video.id} title={title} />
         </td>

@@ -5,14 +5,14 @@ import { finished, running, type Counts } from '../windows'
 import { length, number, shortBounds } from '../format'
 import { useCountsTime } from './now'
 
-type Props = { row: number; counts: Counts; connected: boolean; seen: boolean; heading?: 'h2' | 'h4' }
+type Props = { row: number; counts: Counts; connected: boolean; seen: boolean; heading?: 'h2' | 'h4'; tz?: string | undefined }
 
 /**
  * Shows the count of the current window of one length, and the count of the window before it. While the component is
  * off the screen, it is redrawn only when LiveCounts publishes the video's counts. LiveCounts publishes them when they
  * change, and whenever a window ends.
  */
-export function WindowNumber({ row, counts, connected, seen, heading: Heading = 'h4' }: Props) {
+export function WindowNumber({ row, counts, connected, seen, heading: Heading = 'h4', tz }: Props) {
   const { address } = useServices()
   const { ms } = useStore(address.config).windows[row]!
   const { at: now, frozen } = useCountsTime(seen)
@@ -31,7 +31,7 @@ export function WindowNumber({ row, counts, connected, seen, heading: Heading = 
           {text}
         </span>
       </p>
-      <p className="bounds">{shortBounds(current)}</p>
+      <p className="bounds">{shortBounds(current, tz)}</p>
       <p className="before" data-settled={before.settled}>
         <span className="unseen">{before.settled ? 'finished: ' : 'not final: '}</span>
         <b data-finished>{finishedText}</b>
@@ -40,7 +40,7 @@ export function WindowNumber({ row, counts, connected, seen, heading: Heading = 
             {label(before, frozen)}
           </span>
         )}
-        <span className="bounds">{shortBounds(before)}</span>
+        <span className="bounds">{shortBounds(before, tz)}</span>
       </p>
     </section>
   )
