@@ -34,7 +34,7 @@ params:
 
     # Who may like (docs/access.md). Pass these at every deployment: one that would open the API without them fails.
     # Without a server key, a request may write one like (auto or single), nothing (off), or anything (open). With viewers,
-    # choose another value than auto.
+    # choose another value than auto. Hearts need only their ticket.
     anonymous: auto
     videoIds: "" # a regular expression that the whole id of a liked video must match, such as [0-9]+
     listings: auto # with private, the list of videos needs a server key

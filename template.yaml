@@ -122,8 +122,8 @@ Parameters:
     AllowedValues: [auto, open, single, "off"]
     Description: >-
       What a request without a server key may do. With auto or single, it may add one like; with "off", it may write
-      nothing; with open, it may add or remove any number of likes. Viewers need another value than auto. See
-      docs/access.md.
+      only hearts, with a ticket; with open, it may add or remove any number of likes. Viewers need another value than
+      auto. See docs/access.md.
   VideoIds:
     Type: String
     Default: ""

@@ -54,6 +54,15 @@ func TestTicketIsAccepted(t *testing.T) {
 			t.Errorf("--for %s: %q gives %+v, %v", lifetime, ticket, got, err)
 		}
 	}
+	for allows, want := range map[string]auth.Kind{"both": "", "see": "s", "like": "l", "hearts": "h"} {
+		_, ticket, _ := execute(t, env, "ticket", "--allow", allows, "cat")
+		if !gate.Signed("cat", ticket) || auth.KindOf(ticket) != want {
+			t.Errorf("--allow %s: got %q, want a ticket with the letter %q", allows, ticket, want)
+		}
+	}
+	if status, out, errOut := execute(t, env, "ticket", "--allow", "all", "cat"); status == 0 || out != "" || !strings.Contains(errOut, "hearts") {
+		t.Errorf("an unknown kind: status %d, %s%s", status, out, errOut)
+	}
 	if status, _, errOut := execute(t, nil, "ticket", "cat"); status == 0 || !strings.Contains(errOut, "COUNTER_TICKET_SECRET") {
 		t.Errorf("without a secret: status %d, %s", status, errOut)
 	}

@@ -5,6 +5,7 @@
 //	DELETE [/{stage}]/videos/{id}/likes  takes a like back; answers as POST does
 //	POST   [/{stage}]/likes              200 {"stored":2}: up to 500 likes at once, as {"likes":[
 //	                                     {"video":"…","key":"…","count":3},{"video":"…"}]}
+//	                                     or a visitor's hearts, which need a ticket instead of a server key
 //	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]: up to 10,000 videos,
 //	                                     chosen by the parameters offset, limit, q and ids
 //	GET    [/{stage}]/whoami             200 {"server":"…"}, {"viewer":"…"} or {"anonymous":true}

@@ -75,7 +75,7 @@ const documentText = "Likes are sent to the API, and counts are read from the ga
 const postedText = "POST without a body gets the same stream. Use it on a page with a service worker, " +
 	"which may keep a GET open after the page is gone."
 
-const ticketRefusalText = "A ticket is missing, wrong or expired. The member 'refused' names each such video."
+const ticketRefusalText = "A ticket is missing, wrong or expired, or only allows a like. The member 'refused' names each such video."
 
 // apiPaths describes the API's routes.
 func apiPaths() object { return reference.API()["paths"].(object) }

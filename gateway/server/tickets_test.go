@@ -123,6 +123,15 @@ func TestTicketsOfSocketIO(t *testing.T) {
 		if got := v.got(); len(got) != 1 || got[0].Name != "error_message" || !strings.Contains(string(got[0].Args[0]), `"refused":["cat"]`) {
 			t.Errorf("without a ticket: got %s, want a refusal", got)
 		}
+		for kind, sees := range map[auth.Kind]bool{auth.OnlySee: true, auth.HeartsAndSee: true, auth.OnlyLike: false} {
+			ticket, _ := tickets.Sign(kind, "dog", time.Time{})
+			v.Emit("register_room", map[string][]string{"rooms": {"dog"}, "tickets": {ticket}})
+			if sees {
+				v.expect(liveEvent(dog))
+			} else if got := v.got(); len(got) != 1 || !strings.Contains(string(got[0].Args[0]), `"refused":["dog"]`) {
+				t.Errorf("with the letter %s: got %s, want a refusal", kind, got)
+			}
+		}
 		register := func(lifeOfCat time.Duration) {
 			v.Emit("register_room", map[string][]string{
 				"rooms": {"cat", "dog"}, "tickets": {ticketFor("cat", lifeOfCat), ticketFor("dog", 0)}})

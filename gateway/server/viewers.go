@@ -29,7 +29,7 @@ var viewerRoute = route{
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"The header Link then leads to the next page. " +
-		"If tickets are on, each like of a guest has a 'ticket', with which another viewer can like that video. " +
+		"If tickets and COUNTER_TICKET_MOVES are on, each like of a guest has a 'ticket', with which another viewer can like that video. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
 	query: []query.Parameter{
 		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,

@@ -2,10 +2,13 @@ package stack_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -54,7 +57,7 @@ func (op operation) usual(viewer, video, ticket string) (url, body string) {
 	url = strings.NewReplacer("{id}", video, "{video}", video, "{viewer}", viewer).Replace(op.url) + "?_=1"
 	switch op.name {
 	case "API POST /likes":
-		return url, `{"likes":[{"video":"` + video + `","ticket":"` + ticket + `"}]}`
+		return url, `{"likes":[{"video":"` + video + `","key":"k","ticket":"` + ticket + `"}]}`
 	case "API POST /erasures":
 		return op.url + "?", `{"videos":["never-liked"]}`
 	case "API DELETE /viewers/{viewer}":
@@ -117,10 +120,16 @@ func decided(t *testing.T, method, url, body string, headers ...string) (status 
 	}
 }
 
+var tickets = auth.Tickets{Secret: strings.Repeat("t", 32)}
+
+func ticketOfKind(kind auth.Kind, video likes.VideoID) string {
+	ticket, _ := tickets.Sign(kind, video, time.Now().Add(time.Hour))
+	return ticket
+}
+
 func TestEveryRouteChecksTickets(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	tickets := auth.Tickets{Secret: strings.Repeat("t", 32)}
 	sign := func(video likes.VideoID, life time.Duration) string {
 		ticket, _ := tickets.Sign(auth.LikeAndSee, video, time.Now().Add(life))
 		return ticket
@@ -142,8 +151,15 @@ func TestEveryRouteChecksTickets(t *testing.T) {
 			}
 			continue
 		}
-		if status, answer := send("me", "cat", sign("cat", time.Hour), user); status/100 != 2 {
-			t.Errorf("%s with a ticket: %d %s", op.name, status, answer)
+		reads := strings.HasPrefix(op.name, "gateway")
+		for kind, allowed := range map[auth.Kind]bool{
+			auth.LikeAndSee: true, auth.OnlySee: reads, auth.OnlyLike: !reads, auth.HeartsAndSee: reads || op.name == "API POST /likes",
+		} {
+			status, answer := send("me", "cat", ticketOfKind(kind, "cat"), user)
+			refused := status == http.StatusForbidden && strings.Contains(answer, `"refused":["cat"]`)
+			if allowed && status/100 != 2 || !allowed && !refused {
+				t.Errorf("%s with a ticket of the kind %q: %d %s", op.name, kind, status, answer)
+			}
 		}
 		// The video cat has likes, and the site has no video owl.
 		for _, ticketOf := range []func(likes.VideoID) string{
@@ -187,5 +203,53 @@ func TestEveryRouteChecksTickets(t *testing.T) {
 		if status, answer := decided(t, c.method, c.url, "", c.header); status != c.want {
 			t.Errorf("%s %s: %d %s, want %d", c.method, c.url, status, answer, c.want)
 		}
+	}
+}
+
+// A site has stopped a video's likes by giving only tickets that show it. Neither old nor new guests get around that.
+func TestFrozenVideoTakesNoLikeFromGuests(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	at, _, _ := openSite(t, "COUNTER_TICKET_SECRET="+tickets.Secret, "COUNTER_TICKET_MOVES=off")
+	like := func(kind auth.Kind, video likes.VideoID) (int, string) {
+		return decided(t, "POST", at.API+"/guests?ticket="+ticketOfKind(kind, video),
+			`{"secret":"`+strings.Repeat("7", 32)+`","like":"`+string(video)+`"}`)
+	}
+	if status, answer := like(auth.OnlySee, "dog"); status != http.StatusForbidden {
+		t.Errorf("a like with a ticket that only shows: %d %s", status, answer)
+	}
+	var guest struct{ Token, Receipt string }
+	_, answer := like(auth.LikeAndSee, "cat")
+	json.Unmarshal([]byte(answer), &guest)
+	_, answer = decided(t, "GET", at.Page+"/viewers/me/likes?after="+guest.Receipt, "", "Authorization: Bearer "+guest.Token)
+	if !strings.Contains(answer, `"cat"`) || strings.Contains(answer, "dog") || strings.Contains(answer, "ticket") {
+		t.Errorf("the guest's likes: %s, want cat without a ticket", answer)
+	}
+}
+
+func TestRetriedHeartsCountOnce(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	at, _ := startInMemory(t, small(t, t.TempDir(), "COUNTER_TICKET_SECRET="+tickets.Secret, "COUNTER_ANONYMOUS=off"))
+	send := func(key string, count int) {
+		// Each try has a ticket of its own, as after a renewal.
+		ticket, _ := tickets.Sign(auth.HeartsAndSee, "live", time.Now().Add(time.Hour+rand.N(time.Hour)))
+		body := fmt.Sprintf(`{"likes":[{"video":"live","count":%d,"key":%q,"ticket":%q}]}`, count, key, ticket)
+		if status, answer := decided(t, "POST", at.API+"/likes", body, "Content-Type: text/plain"); status != http.StatusOK {
+			t.Errorf("%s: %d %s", body, status, answer)
+		}
+	}
+	const visitors = 20
+	var tries sync.WaitGroup
+	taps := 0
+	for visitor := range visitors {
+		taps += visitor + 1
+		for range 3 {
+			tries.Go(func() { send(fmt.Sprint("visitor-", visitor), visitor+1) })
+		}
+	}
+	tries.Wait()
+	if got := read(t, at, all("live", uint64(taps))); got.live["live"] != int64(taps) || got.totals["live"] != int64(taps) {
+		t.Errorf("got %+v, want %d likes", got, taps)
 	}
 }

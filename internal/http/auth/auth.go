@@ -142,6 +142,7 @@ type Verifier struct {
 
 	tickets      *keyring // nil if tickets are off
 	publicCounts bool     // whether only likes need tickets
+	noMoves      bool     // see [Tickets.NoMoves]
 
 	anonymous Anonymous
 	trial     bool
@@ -161,7 +162,7 @@ func New(cfg Config) (*Verifier, error) {
 	}
 	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
 		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins),
-		anyPeer: cfg.TrialAnyPeer, publicCounts: cfg.Tickets.LikesOnly}
+		anyPeer: cfg.TrialAnyPeer, publicCounts: cfg.Tickets.LikesOnly, noMoves: cfg.Tickets.NoMoves}
 	if v.tickets, err = cfg.Tickets.keyring(cfg); err != nil {
 		return nil, err
 	}

@@ -132,9 +132,12 @@ func refuseTickets(videos []likes.VideoID, first ticketFault) error {
 }
 
 // MoveTicket returns a ticket with which a guest's like can move to the account of a user, on a page that has no ticket
-// for the video. It shows no counts. The result is "" if tickets are off, or if the viewer is no guest.
+// for the video. It shows no counts. The result is "" if tickets or moves are off, or if the viewer is no guest.
+//
+// No server knows which tickets the site still gives for the video, or whether a like has moved already. So a site that
+// must stop a video's likes for certain switches moves off.
 func (v *Verifier) MoveTicket(ctx context.Context, viewer string, video likes.VideoID) string {
-	if v.tickets == nil || !isGuestID(viewer) {
+	if v.tickets == nil || v.noMoves || !isGuestID(viewer) {
 		return ""
 	}
 	now := time.Now()

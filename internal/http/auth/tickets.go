@@ -27,6 +27,7 @@ type Tickets struct {
 	// ReadSecret, if not nil, returns the current secret, or both as JSON, in place of Secret.
 	ReadSecret func(context.Context) (string, error)
 	LikesOnly  bool // counts stay public
+	NoMoves    bool // there is no [Verifier.MoveTicket]
 }
 
 // On reports whether likes need a ticket.

@@ -94,6 +94,33 @@ func TestTicketFaults(t *testing.T) {
 	})
 }
 
+// Python's hmac has made these tickets too.
+func TestKindsOfTickets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v := ticketVerifier(t, auth.Tickets{Secret: ticketSecret})
+		for text, allowed := range map[string][]auth.Use{
+			"1800000000.yNB7IXXt3G5I5gzZ-S0hS4cumpsq4O_D45-Fuimelos":  {auth.Read, auth.AnonymousLike, auth.UsersLike},
+			"s1800000000.SHqMOZ9PPFpRW_WC0wrkIiATjc17BcBfwa6KyTvUSSU": {auth.Read},
+			"l1800000000.H98ROz6v4KSnu4b0JRaxl4nqC13PtUoz_DS3jjtyF1M": {auth.AnonymousLike, auth.UsersLike},
+			"h1800000000.k9kCRe7v-73FoHUwtnOYMD7jMWsCuZPZxpCw3lgTM8c": {auth.Read, auth.Hearts},
+		} {
+			kind := auth.KindOf(text)
+			if got, _ := (auth.Tickets{Secret: ticketSecret}).Sign(kind, "café/42", time.Unix(1800000000, 0)); got != text {
+				t.Errorf("got %s, want %s", got, text)
+			}
+			for _, use := range []auth.Use{auth.Read, auth.AnonymousLike, auth.UsersLike, auth.Hearts} {
+				gate, _ := v.Gate(t.Context(), auth.Caller{}, use)
+				for _, letter := range []auth.Kind{"", "s", "l", "h", "m", "H", "x", "hh"} {
+					_, err := gate.Admit("café/42", string(letter)+text[len(kind):])
+					if want := letter == kind && slices.Contains(allowed, use); (err == nil) != want {
+						t.Errorf("%s with the letter %q, for use %d: got %v", text, letter, use, err)
+					}
+				}
+			}
+		}
+	})
+}
+
 func TestWhoNeedsTickets(t *testing.T) {
 	all, ofLikes := auth.Tickets{Secret: ticketSecret}, auth.Tickets{Secret: ticketSecret, LikesOnly: true}
 	for _, c := range []struct {
