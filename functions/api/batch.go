@@ -59,7 +59,9 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		err = respond.NewError(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
 	case takesHearts && areHearts(batch, refusal == nil):
-		err = a.admitHearts(r, caller, batch)
+		if err = a.admitHearts(r, caller, batch); err == nil {
+			a.gatherHearts()
+		}
 	case refusal != nil:
 		err = refusal
 	default:

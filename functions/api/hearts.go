@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
@@ -17,6 +18,8 @@ const (
 	maxHearts = 50
 	// maxHeartsBody bounds what a stranger's request takes of the memory for batches, in bytes.
 	maxHeartsBody = 4 << 10
+	// heartbeat is the time between the instants at which a server sends hearts to Kafka.
+	heartbeat = 100 * time.Millisecond
 )
 
 // areHearts reports whether a visitor's batch must be judged as hearts. A visitor who may send no other batch means
@@ -47,4 +50,12 @@ func (a *API) admitHearts(r *http.Request, caller auth.Caller, batch []batchItem
 		room -= item.count
 	}
 	return nil
+}
+
+// gatherHearts waits for the next instant at which hearts go to Kafka. A request to Kafka costs more than the visitor's
+// request, and nobody waits for a heart, so all visitors share a few. A Lambda has only one visitor at a time.
+func (a *API) gatherHearts() {
+	if !a.producer.cfg.Lambda {
+		time.Sleep(heartbeat - time.Duration(time.Now().UnixNano())%heartbeat)
+	}
 }

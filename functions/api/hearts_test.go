@@ -3,6 +3,8 @@ package api_test
 import (
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -106,10 +108,44 @@ func TestHeartsKeepTheOtherLimits(t *testing.T) {
 		if got := send("https://other.example"); got != 403 {
 			t.Errorf("from another site: %d, want 403", got)
 		}
-		for i := range 11 {
-			if got := send("https://site.example"); (got == 200) != (i < 10) || (got == 429) != (i == 10) {
-				t.Errorf("request %d: %d, want 429 after a burst of ten", i+1, got)
-			}
+		var accepted, limited atomic.Int32
+		var all sync.WaitGroup
+		for range 15 {
+			all.Go(func() {
+				switch send("https://site.example") {
+				case 200:
+					accepted.Add(1)
+				case 429:
+					limited.Add(1)
+				}
+			})
+		}
+		all.Wait()
+		if accepted.Load() != 10 || limited.Load() != 5 {
+			t.Errorf("%d requests are accepted and %d limited, want a burst of ten", accepted.Load(), limited.Load())
+		}
+	})
+}
+
+func TestHeartsGoToKafkaTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *api.Config) { c.Auth.Tickets = testTickets })
+		kafka := w.start(topic)
+		var mu sync.Mutex
+		answered := map[int64]bool{}
+		var all sync.WaitGroup
+		for range 200 {
+			all.Go(func() {
+				serve(w.api, request("POST", "/likes", hearts(ticketFor(auth.HeartsAndSee, "live"), 5)))
+				mu.Lock()
+				defer mu.Unlock()
+				answered[time.Now().UnixMilli()] = true
+			})
+			time.Sleep(5 * time.Millisecond)
+		}
+		all.Wait()
+		if stored(kafka) != 200 || len(answered) > 11 {
+			t.Errorf("a second's %d requests are stored at %d instants, want 200 at ten or eleven", stored(kafka), len(answered))
 		}
 	})
 }
