@@ -8,9 +8,11 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"sync"
-	"syscall"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -63,45 +65,49 @@ func TestLambdaTakesHearts(t *testing.T) {
 }
 
 // BenchmarkHearts compares the CPU time of an API server for the same taps, as hearts and as single likes. Both have
-// a ticket and a key. The time includes the server's start and its connections.
+// a ticket and a key. A stream is long, so the server's start and the visitors' first requests are left out.
 func BenchmarkHearts(b *testing.B) {
 	forHearts, forLikes := ticketOf(auth.HeartsAndSee), ticketOf(auth.LikeAndSee)
-	var ofHearts, ofLikes time.Duration
+	var ofHearts, ofLikes float64
 	for b.Loop() {
-		ofHearts += cpuTimeOfTaps(b, tapsASecond, func(api string) *http.Request {
+		ofHearts += cpuSecondsOfTap(b, tapsASecond, func(api string) *http.Request {
 			r, _ := http.NewRequest("POST", api+"/likes", strings.NewReader(hearts(tapsASecond, forHearts)))
 			r.Header.Set("Content-Type", "text/plain;charset=UTF-8")
 			return r
 		})
-		ofLikes += cpuTimeOfTaps(b, 1, func(api string) *http.Request {
+		ofLikes += cpuSecondsOfTap(b, 1, func(api string) *http.Request {
 			r, _ := http.NewRequest("POST", api+"/videos/live/likes?ticket="+forLikes, nil)
 			r.Header.Set("Idempotency-Key", rand.Text())
 			return r
 		})
 	}
-	taps := float64(b.N * visitors * tapsEach)
-	b.ReportMetric(float64(ofHearts.Microseconds())/taps, "cpu-µs/heart")
-	b.ReportMetric(float64(ofLikes.Microseconds())/taps, "cpu-µs/like")
-	b.ReportMetric(ofHearts.Seconds()/ofLikes.Seconds(), "hearts/likes")
+	b.ReportMetric(1e6*ofHearts/float64(b.N), "cpu-µs/heart")
+	b.ReportMetric(1e6*ofLikes/float64(b.N), "cpu-µs/like")
+	b.ReportMetric(ofHearts/ofLikes, "hearts/likes")
 }
 
 const (
 	visitors    = 1000
 	tapsASecond = 5
-	tapsEach    = 20 * tapsASecond
+	tapsEach    = 15 * tapsASecond
+	warmUp      = 3 * time.Second
 )
 
-// cpuTimeOfTaps starts a server, and lets each visitor tap, over a connection of their own.
-func cpuTimeOfTaps(b *testing.B, tapsInRequest int, request func(api string) *http.Request) time.Duration {
+var cpuSeconds = regexp.MustCompile(`(?m)^process_cpu_seconds_total (.+)$`)
+
+// cpuSecondsOfTap starts a server, and lets each visitor tap, over a connection of their own.
+func cpuSecondsOfTap(b *testing.B, tapsInRequest int, request func(api string) *http.Request) float64 {
 	kafka := kafkatest.Start(b, kfake.SeedTopics(3, topic), kfake.BlackholeProduce())
-	address := program.FreeAddr(b)
+	addresses := program.FreeAddrs(b, 2)
+	address, admin := addresses[0], addresses[1]
 	cmd := program.Command(b, filepath.Join(program.Shared(b, "./functions"), "functions"),
-		"KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_ADDR="+address, "COUNTER_ADMIN_ADDR=127.0.0.1:0",
+		"KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_ADDR="+address, "COUNTER_ADMIN_ADDR="+admin,
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s", "COUNTER_TICKET_SECRET="+tickets.Secret)
 	server := program.Start(b, cmd)
 	server.Line(b, "taking likes")
 	every := time.Duration(tapsInRequest) * time.Second / tapsASecond
 	begin := time.Now()
+	var taps atomic.Int64
 	var all sync.WaitGroup
 	for visitor := range time.Duration(visitors) {
 		all.Go(func() {
@@ -122,13 +128,21 @@ func cpuTimeOfTaps(b *testing.B, tapsInRequest int, request func(api string) *ht
 					b.Errorf("%d %s", resp.StatusCode, answer)
 					return
 				}
+				taps.Add(int64(tapsInRequest))
 			}
 		})
 	}
-	all.Wait()
-	server.Signal(b, syscall.SIGTERM)
-	if err := server.Wait(time.Minute); err != nil {
-		b.Fatal(err)
+	used := func() float64 {
+		metrics := program.Await(b, "http://"+admin+"/metrics", "process_cpu_seconds_total")
+		seconds, err := strconv.ParseFloat(cpuSeconds.FindStringSubmatch(metrics)[1], 64)
+		if err != nil {
+			b.Fatal(err)
+		}
+		return seconds
 	}
-	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	time.Sleep(warmUp)
+	before := used()
+	taps.Store(0)
+	all.Wait()
+	return (used() - before) / float64(taps.Load())
 }

@@ -82,8 +82,13 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return unconfirmed(failed, len(batch))
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	respond.WriteJSON(w, r, http.StatusOK, map[string]int{"stored": len(batch)})
+	respond.WriteJSON(w, r, http.StatusOK, batchAnswer{len(batch)})
 	return nil
+}
+
+// batchAnswer is the body of a 200 for a batch.
+type batchAnswer struct {
+	Stored int `json:"stored"`
 }
 
 var errBatchTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
