@@ -109,12 +109,12 @@ func cpuSecondsOfTap(b *testing.B, tapsInRequest int, request func(api string) *
 	begin := time.Now()
 	var taps atomic.Int64
 	var all sync.WaitGroup
-	for visitor := range time.Duration(visitors) {
+	for visitor := range visitors {
 		all.Go(func() {
 			client := http.Client{Transport: &http.Transport{}}
 			defer client.CloseIdleConnections()
-			for i := range time.Duration(tapsEach / tapsInRequest) {
-				time.Sleep(time.Until(begin.Add(i*every + visitor*every/visitors)))
+			for i := range tapsEach / tapsInRequest {
+				time.Sleep(time.Until(begin.Add(time.Duration(i*visitors+visitor) * every / visitors)))
 				r := request("http://" + address)
 				r.Header.Set("Origin", "http://127.0.0.1")
 				resp, err := client.Do(r)
