@@ -1,4 +1,4 @@
-// Tells React, Vue and Svelte about <like-counter> and <like-button>. This file imports none of them, and is not compiled from src/:
+// Tells React, Vue and Svelte about the elements. This file imports none of them, and is not compiled from src/:
 // only a declaration file may augment a module that is not installed.
 
 /** What a template can bind on <like-counter>. */
@@ -33,6 +33,10 @@ export type LikeButtonProps = {
   'ticket-text'?: string | undefined
 }
 
+/** What a template can bind on <like-hearts>. */
+export type LikeHeartsProps = Pick<LikeButtonProps,
+  'video' | 'ticket' | 'gateway' | 'disabled' | 'compact' | 'label' | 'subject' | 'delayed-text' | 'failed-text' | 'ticket-text'>
+
 type OnSignedOut = ((event: Event) => void) | undefined
 type OnLikeChange = ((event: CustomEvent<{ video: string; liked: boolean }>) => void) | undefined
 type OnTicketNeeded = ((event: CustomEvent<{ video: string }>) => void) | undefined
@@ -49,6 +53,7 @@ declare module 'react' {
       // React 18 does not turn className into class on a custom element.
       'like-counter': LikeCounterAttributes<IntrinsicElements> & { class?: string | undefined }
       'like-button': LikeButtonAttributes<IntrinsicElements> & { class?: string | undefined }
+      'like-hearts': Attributes<IntrinsicElements> & LikeHeartsProps & { class?: string | undefined }
     }
   }
 }
@@ -57,6 +62,7 @@ declare module 'vue' {
   interface GlobalComponents {
     'like-counter': new () => { $props: LikeCounterProps & { onError?: OnError; onTicketneeded?: OnTicketNeeded } & Record<string, unknown> }
     'like-button': new () => { $props: LikeButtonProps & { onError?: OnError; onTicketneeded?: OnTicketNeeded; onSignedout?: OnSignedOut; onLikechange?: OnLikeChange } & Record<string, unknown> }
+    'like-hearts': new () => { $props: LikeHeartsProps & { onError?: OnError; onTicketneeded?: OnTicketNeeded } & Record<string, unknown> }
   }
 }
 
@@ -64,5 +70,6 @@ declare module 'svelte/elements' {
   interface SvelteHTMLElements {
     'like-counter': LikeCounterAttributes<SvelteHTMLElements>
     'like-button': LikeButtonAttributes<SvelteHTMLElements>
+    'like-hearts': Attributes<SvelteHTMLElements> & LikeHeartsProps
   }
 }

@@ -147,6 +147,13 @@ test('a click follows the tables of choice.md, and takes each of their ways', ()
         server = click
       },
       'write fails for now': () => write(busy),
+      'three seconds pass without an answer': () => {
+        next()
+        choice.wrote(new LikeError('ticket', 'no ticket yet', 0, 403), now)
+        expect(choice.delayed).toBe(false)
+        now = choice.slowAt
+        write(new LikeError('ticket', 'no ticket yet', 0, 403))
+      },
       'write is rejected': () => write(new LikeError('failed', 'forbidden')),
       'writes fail for an hour': () => {
         for (now += hour; choice.pending;) write(busy)

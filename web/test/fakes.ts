@@ -84,7 +84,7 @@ class FakeStorage extends Map<string, string> {
   removeItem = (key: string) => void this.delete(key)
 }
 
-type Heard = [event: string, listener: (event: object) => void]
+type Heard = [event: string, listener: (event: object) => void, options?: { signal?: AbortSignal }]
 
 /** The listeners of all tabs, on their documents and windows. */
 const listeners = vi.hoisted(() => {
@@ -95,7 +95,7 @@ const listeners = vi.hoisted(() => {
 
 /** Fires an event in all tabs, or for some listeners. */
 export function fire(name: string, some = listeners): void {
-  for (const [event, listener] of [...some]) if (event === name) listener({ persisted: true })
+  for (const [event, listener, options] of [...some]) if (event === name && !options?.signal?.aborted) listener({ persisted: true })
 }
 
 /** How many channels the tabs kept open when they were last left. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test, vi } from 'vitest'
-import { away, leave, minutes, open, pass, problem, servers, storage, subOf, tokenOf } from './fakes'
-import type { ViewerOptions } from '../client/src/viewer'
+import { away, fire, leave, minutes, open, pass, problem, servers, storage, subOf, tokenOf } from './fakes'
+import { Viewer, type ViewerOptions } from '../client/src/viewer'
 
 const ann = { token: () => tokenOf('ann') }
 const entries = () => [...storage.keys()].filter((key) => !key.includes(' count '))
@@ -190,4 +190,47 @@ test.for(Array.from({ length: 16 }, (_, i) => i + 1))("at sign-in, the guest's l
   await pass(minutes)
   expect([[...servers.pairs].sort(), shown().liked, entries()]).toEqual([['ann cat', 'ann dog', 'ann eel', 'ann owl'], true, []])
   expect(servers.asked).toContain('DELETE guest1')
+})
+
+test("a guest's likes move on a page without a button", async () => {
+  await visit(['cat', 'dog'])
+  leave()
+  new Viewer({ gateway: 'http://likes.example', ...ann })
+  await pass()
+  expect([pairs(), entries()]).toEqual([['ann cat', 'ann dog'], []])
+})
+
+test.for([1, 2, 3, 4, 5, 6, 7, 8].flatMap((last) => [[last, true], [last, false]] as const))(
+  'a user who leaves during request %d of the move counts once; a like under way arrives: %s', async ([last, arrives]) => {
+    await visit(['cat', 'dog'])
+    leave()
+    let requests = 0
+    servers.answer = (request) => {
+      if (++requests !== last) return undefined
+      const [method, who, id] = request.split(' ')
+      if (method === 'PUT' && arrives) servers.pairs.add(`${who} ${id}`)
+      if (method === 'DELETE') servers.pairs.delete(`${who} ${id}`)
+      return new Promise(() => undefined)
+    }
+    new Viewer({ gateway: 'http://likes.example', ...ann })
+    await pass()
+    leave()
+    await pass()
+    const videos = pairs().map((pair) => pair.split(' ')[1])
+    expect(videos).toEqual([...new Set(videos)])
+    await visit([], ann)
+    expect(pairs()).toEqual(['ann cat', 'ann dog'])
+  })
+
+test('a hidden page, which a phone may end at any time, moves no further like', async ({ onTestFinished }) => {
+  const hide = (hidden: boolean) => (Object.assign(document, { hidden }), fire('visibilitychange'))
+  onTestFinished(() => void Object.assign(document, { hidden: false }))
+  await visit(['cat', 'dog'])
+  servers.answer = (request) => void (request === 'PUT ann cat' && !document.hidden && hide(true))
+  await visit([], ann)
+  expect(pairs()).toEqual(['ann cat', 'guest1 dog'])
+  servers.answer = () => undefined
+  hide(false)
+  await pass()
+  expect(pairs()).toEqual(['ann cat', 'ann dog'])
 })

@@ -340,3 +340,29 @@ test('the rendered state shows until the answers come, and a click starts from i
   await pass()
   expect([states.map(({ liked, total }) => `${liked} ${total}`), [...servers.pairs]]).toEqual([['true 7', 'false 6', 'false 6'], []])
 })
+
+test('a click that a hung API does not answer is delayed after some seconds, until the answer comes', async () => {
+  const { viewer, shown } = open()
+  await pass()
+  servers.answer = (request) => (request.startsWith('PUT') ? (new Promise((done) => setTimeout(done, 20_000)) as never) : undefined)
+  void viewer.toggle('cat')
+  await pass(2000)
+  expect(shown()).toMatchObject({ liked: true, delayed: false })
+  await pass(2000)
+  expect(shown()).toMatchObject({ liked: true, delayed: true })
+  await pass(20_000)
+  expect(shown()).toMatchObject({ liked: true, pending: false, delayed: false })
+})
+
+test('buttons without a live total lose their hearts after an erasure, and ask only while they have one', async () => {
+  servers.pairs.add('ann dog').add('ann owl')
+  const { viewer } = open()
+  const liked = new Map<string, boolean | undefined>()
+  for (const id of ['dog', 'eel', 'owl']) viewer.follow(id, (state) => liked.set(id, state.liked), { count: false })
+  await pass()
+  expect([...liked.values()]).toEqual([true, false, true])
+  servers.pairs.clear()
+  servers.asked.length = 0
+  await pass(10 * minutes)
+  expect([[...liked.values()], servers.asked]).toEqual([[false, false, false], ['GET ann ?ids=dog,owl']])
+})

@@ -8,6 +8,7 @@ import { createServer, request, type RequestListener, type Server, type ServerRe
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest'
 import { freePorts, Program } from '../program'
 import { eventually } from '../sight'
@@ -16,6 +17,15 @@ import { browsers, type Tab } from './browsers'
 export const secret = 'a secret that is long enough for HS256'
 export const nightly = process.env['BROWSERS'] === 'all'
 export const sizeRule = /```css\n([^`]+)```/.exec(readFileSync(new URL('../../client/README.md', import.meta.url), 'utf8'))![1]
+
+const ticketSecret = 'a secret that is long enough for tickets'
+export const withTickets = { COUNTER_TICKET_SECRET: ticketSecret, COUNTER_LISTINGS: 'auto' }
+
+/** Returns a ticket that lasts some seconds. */
+export function ticket(id: string, life = 3600, letter = ''): string {
+  const head = letter + (Math.ceil(Date.now() / 1000) + life)
+  return `${head}.${createHmac('sha256', ticketSecret).update(`${head}.${id}`).digest('base64url')}`
+}
 
 /** The start of every page. `shown()` describes the elements, `seen` has its results, and `said` the last message. */
 const head = `<!doctype html><html lang="en"><title>A site</title><style>:root { font-family: sans-serif } ${sizeRule}</style><script>
@@ -52,6 +62,8 @@ class Site {
   life = 600 // of a token, in seconds
   caching = 'no-store' // of the site's pages
   worker = '' // the script at /worker.js
+  readonly renewals: string[][] = [] // the ids in each request to /tickets
+  ticketsFail = false // whether that route answers with a sign-in page
   fault: Fault | undefined
   gateway = ''
   origin = ''
@@ -67,7 +79,13 @@ class Site {
     return `<script type="module" src="${this.gateway}/like-button.js"></script>`
   }
 
-  readonly serve: RequestListener = ({ url }, answer) => {
+  readonly serve: RequestListener = async (asked, answer) => {
+    const { url } = asked
+    if (url === '/tickets') {
+      const ids = (await json(asked)) as string[]
+      const life = 3600 + this.renewals.push(ids)
+      return void answer.end(this.ticketsFail ? head : JSON.stringify(Object.fromEntries(ids.map((id) => [id, ticket(id, life)]))))
+    }
     if (url === '/worker.js') return void answer.setHeader('content-type', 'text/javascript').end(this.worker)
     answer.setHeader('content-type', 'text/html; charset=utf-8').setHeader('cache-control', url === '/token' ? 'no-store' : this.caching)
     answer.end(url === '/token' ? this.user && this.token(this.user) : this.#pages[Number(url!.slice(1))])

@@ -1,21 +1,16 @@
-import { createHmac } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { bundle } from '../bundle'
 import { eventually } from '../sight'
-import { answering, inBrowsers, site } from './site'
-
-const ticketSecret = 'a secret that is long enough for tickets'
-
-/** Returns a ticket that lasts some seconds. */
-function ticket(id: string, life = 3600): string {
-  const expiry = Math.ceil(Date.now() / 1000) + life
-  return `${expiry}.${createHmac('sha256', ticketSecret).update(`${expiry}.${id}`).digest('base64url')}`
-}
+import { answering, inBrowsers, site, ticket, withTickets } from './site'
 
 const element = (name: string, id: string, text = ticket(id)) => `<${name} video="${id}" ticket="${text}"></${name}>`
+const recipe = /^renewTickets\([^]*?^}\)$/m.exec(readFileSync(new URL('../../../docs/reference/tickets.md', import.meta.url), 'utf8'))![0]
+const renewal = () => `<script type="module">import { renewTickets } from '${site.gateway}/like-button.js'; const gateway = '${site.gateway}'; ${recipe}</script>`
 const needy = `all('[needs-ticket]').map(({ video }) => video)`
 const listen = `<script>var needed = []; addEventListener('ticketneeded', ({ detail }) => needed.push(detail.video))</script>`
 
-inBrowsers({ main: false, settings: { COUNTER_TICKET_SECRET: ticketSecret, COUNTER_LISTINGS: 'auto' } }, () => {
+inBrowsers({ main: false, settings: withTickets }, () => {
   test('a wrong or missing ticket stops only its own element, until it gets a new one', async () => {
     const [wrong, none] = [`${site.id}, wrong`, `${site.id}-none`]
     await site.open('guest', listen + element('like-button', site.id) + element('like-button', wrong, ticket('other')) + element('like-counter', none, ''))
@@ -24,12 +19,10 @@ inBrowsers({ main: false, settings: { COUNTER_TICKET_SECRET: ticketSecret, COUNT
     await site.click()
     await site.click(1)
     await site.until(`part('message', 1).textContent`, 'Reload the page to like.')
-    await site.shows('♥1 – –')
+    await site.until(`[shown(), all('[delayed]').length]`, ['♥1 ♥– –', 1])
     await site.tab.run(`all('like-button')[1].ticket = '${ticket(wrong)}', all('like-counter')[0].ticket = '${ticket(none)}'`)
-    await site.shows('♥1 0 0')
-    await site.until(`all('[needs-ticket], [error], [stale]').length`, 0)
-    await site.click(1)
     await site.shows('♥1 ♥1 0')
+    await site.until(`[all('[needs-ticket], [error], [stale]').length, part('message', 1).textContent]`, [0, ''])
   })
 
   test('an expired ticket ends the counts of one video, and a new one brings them back', async () => {
@@ -46,6 +39,61 @@ inBrowsers({ main: false, settings: { COUNTER_TICKET_SECRET: ticketSecret, COUNT
     expect(await site.tab.run(needy)).toEqual([])
   })
 
+  test("with the manual's function, a feed of expired tickets asks once, and a click outlasts the site's failures", async () => {
+    const ids = [site.id, ...Array.from({ length: 149 }, (_, i) => `${site.id}-${i}`)]
+    await site.visit(ids.map((id) => element('like-button', id, ticket(id, -9))).join('') + renewal())
+    await site.signIn()
+    await site.shows(ids.map(() => 0).join(' '))
+    expect(site.renewals.map((asked) => asked.length)).toEqual([150])
+
+    site.fault = (request, answer) => request.startsWith('PUT') && answering(/./, 403, `{"refused":["${site.id}"]}`)(request, answer)
+    site.ticketsFail = true
+    await site.click()
+    await site.until(`part('message').textContent`, 'Not sent yet. It will be sent later.')
+    site.fault = undefined
+    site.ticketsFail = false
+    await site.until(`[shown().slice(0, 4), all('[pending], [error]').length, part('message').textContent]`, ['♥1 0', 0, ''])
+    expect(await site.likesOf(site.user!)).toEqual([site.id])
+  })
+
+  test('in React, both hooks get their tickets from one call', async () => {
+    const app = await bundle(`
+      import { createElement as h, StrictMode } from 'react'
+      import { createRoot } from 'react-dom/client'
+      import { LikeCounterContext, useLikeButton, useLikes } from '../client/src/react'
+      import { renewTickets } from '../client/src/renewal'
+      import { Viewer } from '../client/src/viewer'
+      const gateway = '${site.gateway}'
+      const viewer = new Viewer({ gateway, token: async () => (await fetch('/token')).text() })
+      ${recipe}
+      function Page() {
+        const { liked, total, pending, toggle } = useLikeButton(viewer, '${site.id}', { ticket: '${ticket(site.id, -9)}' })
+        const [other] = useLikes('${site.id}-other')
+        return h('button', { onClick: toggle }, [liked, total, pending, other?.total].join(' '))
+      }
+      createRoot(all('main')[0]).render(h(StrictMode, null, h(LikeCounterContext.Provider, { value: viewer.counter }, h(Page))))`)
+    await site.visit('')
+    await site.tab.run(`(() => { 'use strict'; ${app} })()`)
+    await site.until(`all('button')[0]?.textContent`, 'false 0 false 0')
+    await site.tab.run(`all('button')[0].click()`)
+    await site.until(`all('button')[0].textContent`, 'true 1 false 0')
+    expect(site.renewals).toEqual([[site.id, `${site.id}-other`]])
+  })
+
+  test('with only `ticketneeded`, the first click of an old tab waits for its ticket', async () => {
+    await site.visit(`${listen}<like-button video="${site.id}" count="off" ticket="${ticket(site.id, -9)}"></like-button>`)
+    await site.signIn()
+    await site.tab.run(`addEventListener('ticketneeded', ({ target }) => setTimeout(() => (target.ticket = '${ticket(site.id)}'), 500))`)
+    await site.click()
+    await site.until('changes', [{ video: site.id, liked: true }])
+  })
+
+  test('one ticket only likes, and another only sees', async () => {
+    await site.open('user', element('like-button', site.id, ticket(site.id, 600, 'l')) + element('like-counter', site.id, ticket(site.id, 900, 's')))
+    await site.click()
+    await site.shows('♥1 1')
+  })
+
   test('an unsent click keeps its ticket', async () => {
     await site.open('user', element('like-button', site.id))
     site.fault = answering(/^PUT/, 503)
@@ -57,11 +105,26 @@ inBrowsers({ main: false, settings: { COUNTER_TICKET_SECRET: ticketSecret, COUNT
     await eventually(() => site.likesOf(site.user!)).toEqual([site.id])
   })
 
-  test("a guest's like moves to the account on a page without its ticket", async () => {
+  test("a guest's like moves to the account on a page without its ticket, or any button", async () => {
     await site.open('guest', element('like-button', site.id))
     await site.click()
     await site.shows('♥1')
-    await site.open('user', element('like-button', `${site.id}-other`))
+    await site.visit('')
+    await site.signIn()
     await eventually(() => site.likesOf(site.user!)).toEqual([site.id])
+  })
+
+  test("a user who leaves while the guest's like moves counts once", async () => {
+    const total = async () => (await (await fetch(`${site.gateway}/videos/${site.id}/likes?ticket=${ticket(site.id)}`)).json()).total as number
+    await site.open('guest', element('like-button', site.id))
+    await site.click()
+    await site.shows('♥1')
+    await site.visit('')
+    site.hold(/^GET .viewers.me.likes.ids=/)
+    await site.signIn()
+    await eventually(total).toBe(2)
+    await site.visit('')
+    await eventually(total).toBe(1)
+    expect(await site.likesOf(site.user!)).toEqual([site.id])
   })
 })

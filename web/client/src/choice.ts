@@ -1,7 +1,7 @@
 // The logic of a like button. It has no I/O, clock or randomness of its own. Times are in milliseconds.
 // choice.md has the table of its states.
 
-import { LikeError } from './like-error.js'
+import { isOfTicket, LikeError } from './like-error.js'
 
 /** A press of the button. `at` orders the clicks of a browser's tabs. With `until`, it is tried up to that time. */
 export type Click = { liked: boolean; at: number; until?: number }
@@ -34,6 +34,7 @@ export const attempts = 5
 export const lateness = 60_000
 const watchEvery = 5000 // between reads while such a write could undo a click
 const pause = { first: 500, last: 30_000 }
+const slowAfter = 3000 // a click that is not written by then is delayed
 const longestWait = 60_000 // a click without `until` fails at once if Retry-After asks for more
 
 /**
@@ -55,7 +56,8 @@ export class Choice {
   #receipts: string[] = [] // they are opaque and so have no order: each is read in turn
   #writeAt = 0
   #notBefore = 0 // by Retry-After
-  #failing = false // whether the last write failed
+  #failing = false // whether the last write failed, or is slow
+  #slowAt = Infinity
   #readAt = 0
   #writes = 0 // since the click was made or last confirmed
   #misses = 0 // failed reads in a row
@@ -93,9 +95,14 @@ export class Choice {
     return { at: this.#at, click: written ? this.#click : undefined, lost: this.#lost }
   }
 
-  /** Whether a click waits for another attempt. */
+  /** Whether a click waits for another attempt, or has waited long for its answer or its ticket. */
   get delayed(): boolean {
     return this.#stage === 'write' && this.#failing
+  }
+
+  /** When `next` finds the click delayed, unless it is written before. */
+  get slowAt(): number {
+    return this.#stage === 'write' && !this.#failing ? this.#slowAt : Infinity
   }
 
   /** Why the last click was taken back. */
@@ -233,12 +240,14 @@ export class Choice {
 
   /** Returns the request that is due, if any. Pass its result to `wrote` or `read`. */
   next(now: number): Step | undefined {
+    if (now >= this.slowAt) this.#failing = true
     if (now < this.due) return undefined
     if (this.#stage !== 'write') {
       this.#readAt = Infinity
       return (this.#reading = { after: this.#receipts[0] })
     }
     this.#writes++
+    this.#slowAt = Math.min(this.#slowAt, now + slowAfter)
     this.#underWay = this.#click
     this.#writing = { click: this.#click!, covers: this.#receipts.length, crossed: false }
     return { write: this.#click! }
@@ -251,14 +260,16 @@ export class Choice {
     this.#writing = undefined
     this.#underWay = undefined
     this.#readAt = this.#misses = 0
-    this.#failing = typeof result !== 'string'
     if (typeof result === 'string') {
+      this.#failing = false
+      this.#slowAt = Infinity
       this.#receipts.splice(0, covers, result)
       this.#known = click.liked
       if (current && !crossed) this.#stage = 'verify'
       return { click: current ? this.#click! : click, receipt: result }
     }
     const { retryAfter = Infinity } = result
+    if (!isOfTicket(result)) this.#failing = true // a new ticket usually comes at once
     const patient = now + retryAfter < (this.#click!.until ?? 0)
     const givesUp = current && !patient && (retryAfter > longestWait || this.#writes >= attempts)
     if (patient || retryAfter <= longestWait) {
@@ -271,7 +282,7 @@ export class Choice {
       this.#click = undefined
       this.#clickError = result
     }
-    const mayArrive = retryAfter < Infinity && result.status !== 429
+    const mayArrive = retryAfter < Infinity && result.status !== 429 && !isOfTicket(result)
     return mayArrive ? { lost: this.#lose({ ...click, until: now + lateness }) } : undefined
   }
 
@@ -343,6 +354,7 @@ export class Choice {
   }
 
   #write(): void {
+    if (this.#stage !== 'write') this.#slowAt = Infinity
     this.#stage = 'write'
     this.#reading = this.#clickError = undefined
   }

@@ -1,4 +1,4 @@
-// What <like-counter> and <like-button> share. A strict page would block both innerHTML (Trusted Types) and a <style>.
+// What the elements share. A strict page would block both innerHTML (Trusted Types) and a <style>.
 
 import { attempt } from './attempt.js'
 import { heart } from './heart.js'

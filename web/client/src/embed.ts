@@ -19,3 +19,4 @@ LikeCounterElement.gatewayOf = (element) => {
 define('like-counter', LikeCounterElement)
 
 export { LikeCounter } from './index.js'
+export { renewTickets } from './renewal.js'

@@ -62,13 +62,13 @@ export class Following<T extends Total> {
       begin: () => this.#begin(),
       end: () => this.end(),
       url: () => {
-        this.#sent = new Map([...this.#streamed].map((id) => [id, gateway.tickets.of(id)]))
+        this.#sent = new Map([...this.#streamed].map((id) => [id, gateway.tickets.of(id, 'see')]))
         return this.#streamed.size > 0 ? gateway.url([...this.#streamed]) : undefined
       },
       events: {
         ...Object.fromEntries(Object.entries(gateway.events).map(([name, read]) => [name, (data: never) => this.#take(read(data))])),
         ticket_expired: ({ videos }: { videos: string[] }) => {
-          for (const id of videos) gateway.tickets.refuse(id, this.#sent.get(id), 'it has expired', true)
+          for (const id of videos) gateway.tickets.refuse(id, 'see', this.#sent.get(id), 'it has expired')
         },
       },
       silent: () => this.fresh(true),
@@ -90,8 +90,10 @@ export class Following<T extends Total> {
       video.followers.add(follower)
       if (this.#gateway.tickets.hides(id)) reports.push(setTimeout(() => this.#ticketChanged(id)))
     }
+    const kept = [...ids].map((id) => this.#gateway.tickets.keep(id))
     this.#stream.update()
     return () => {
+      for (const end of kept) end()
       for (const report of reports) clearTimeout(report)
       for (const id of ids) {
         const video = this.#videos.get(id)
@@ -113,14 +115,15 @@ export class Following<T extends Total> {
     const { tickets } = this.#gateway
     const video = this.#videos.get(id)
     // The next stream gets the new ticket, or else must leave the video out.
-    if (tickets.hides(id) || tickets.of(id) !== this.#sent.get(id)) this.#streamed.delete(id)
+    if (tickets.hides(id) || tickets.of(id, 'see') !== this.#sent.get(id)) this.#streamed.delete(id)
     if (!video) return
     if (tickets.hides(id)) {
       video.cutOff = true
       if (video.likes) this.#change(video, video.likes)
     }
+    const error = tickets.errorOf(id, 'see')
     for (const follower of [...video.followers]) {
-      if (tickets.hides(id)) tell(follower, tickets.errorOf(id)!, id)
+      if (error) tell(follower, error, id)
       else follower.told.delete(id)
     }
     this.#stream.update()
@@ -214,10 +217,10 @@ export class Following<T extends Total> {
     }
   }
 
-  /** Reports why a video has no counts. A video that has counts keeps them, and becomes stale instead. */
+  /** Reports why a video has no counts. A video that has counts keeps them, and becomes stale instead. A lacking ticket has its own report. */
   #fail(error: Error, id: string): void {
     const video = this.#videos.get(id)
-    if (video && !video.likes) for (const follower of [...video.followers]) tell(follower, error, id)
+    if (video && !video.likes && !this.#gateway.tickets.hides(id)) for (const follower of [...video.followers]) tell(follower, error, id)
   }
 
   protected fresh(stale: boolean, _asOf?: string | null): void {

@@ -59,7 +59,7 @@ export class Gateway {
     const answers = await this.#getAll<Freshness & { videos: VideoCounts[] }>('videos/likes', valid)
     // An answer may have another order than the ids, and more videos.
     const byId = new Map(answers.flatMap(({ videos }) => videos).map((video) => [video.id, video]))
-    for (const id of valid) if (!byId.has(id)) failed(this.tickets.errorOf(id) ?? videoError(id, 'the gateway left it out; it may be older than this client'), id)
+    for (const id of valid) if (!byId.has(id)) failed(this.tickets.lackOf(id, 'see') ?? videoError(id, 'the gateway left it out; it may be older than this client'), id)
     return { videos: valid.flatMap((id) => byId.get(id) ?? []), ...oldest(answers) }
   }
 
@@ -88,7 +88,7 @@ export class Gateway {
     return { totals: Object.fromEntries(answers.flatMap(({ totals }) => Object.entries(totals))), ...oldest(answers) }
   }
 
-  readonly #ticketOf = (id: string): string | undefined => this.tickets.of(id)
+  readonly #ticketOf = (id: string): string | undefined => this.tickets.of(id, 'see')
 
   /** Requests a route for any number of videos. If some tickets are refused, it asks again with the others. */
   async #getAll<T>(path: string, ids: readonly string[], more = ''): Promise<T[]> {
@@ -102,7 +102,7 @@ export class Gateway {
         const ours = refused.filter((id) => sent.has(id))
         if (ours.length === 0) throw error
         // The detail is about the first of them.
-        for (const id of ours) this.tickets.refuse(id, sent.get(id), id === refused[0] ? detail! : 'it is missing, wrong or expired', true)
+        for (const id of ours) this.tickets.refuse(id, 'see', sent.get(id), id === refused[0] ? detail! : 'it is missing, wrong or expired')
         answers.push(...(await this.#getAll<T>(path, group, more)))
       }
     }

@@ -4,7 +4,7 @@
 import { raise } from './ids.js'
 import { Shelf } from './kept.js'
 import { LikeError } from './like-error.js'
-import { pathOf, type Method } from './requests.js'
+import { newSecret, pathOf, type Method } from './requests.js'
 import type { Site } from './site.js'
 import { holder } from './token.js'
 
@@ -16,8 +16,8 @@ type Pass = { token: string; since: number; receipt?: string | undefined }
 type Admission = Omit<Pass, 'since'>
 type Page = { likes: { id: string; ticket?: string }[]; cursor?: string; stale: boolean }
 
-/** Gives a like to the present viewer, and reports whether that viewer has it. */
-export type Take = (id: string, ticket: string | undefined) => Promise<boolean>
+/** Gives a like to the present viewer, and reports whether that viewer has it. `takeBack` takes it from the guest ahead of that. */
+export type Take = (id: string, ticket: string | undefined, takeBack: () => Promise<unknown>) => Promise<boolean>
 
 const renewAfter = 86_400_000 // milliseconds; a guest who comes by during a rotation of the site's secret gets the new one
 
@@ -100,7 +100,8 @@ export class Guest {
       if (likes.length === 0) break
       let stays = false
       for (const { id, ticket } of likes) {
-        if (await take(id, ticket)) await request('DELETE', pathOf(id))
+        const takeBack = () => request('DELETE', pathOf(id))
+        if (await take(id, ticket, takeBack)) await takeBack()
         else stays = true
       }
       if (stays && !cursor) return
@@ -141,6 +142,3 @@ export class Guest {
     return this.#shelf.get(name)
   }
 }
-
-// Pages without HTTPS have no crypto.randomUUID, and old libraries replace Array.from.
-const newSecret = (): string => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('')

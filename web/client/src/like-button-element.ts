@@ -1,7 +1,7 @@
 import { defaultViewerOf, isDefault } from './default-viewers.js'
 import { draw, Element, heartIcon, idOf, isOff, isOn, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
-import type { LikeError, LikeErrorKind } from './like-error.js'
+import { isOfTicket, type LikeError, type LikeErrorKind } from './like-error.js'
 import { logOnce } from './log.js'
 import { Message, messageLook } from './message.js'
 import type { InitialState, LikeState, Viewer } from './viewer.js'
@@ -272,7 +272,7 @@ export class LikeButtonElement extends Element {
     if (!this.hasAttribute('tabindex')) this.tabIndex = 0 // a dialog's focus trap does not look into shadow roots
     this.#showing = false
     const flipped = !liked !== !last.liked
-    if (flipped || !delayed !== !last.delayed) this.#say(delayed ? this.#text('delayed') : '')
+    if (flipped || !delayed !== !last.delayed || (isOfTicket(error) !== isOfTicket(last.error) && (delayed || !error))) this.#sayDelay()
     // A click of an earlier page has no promise that would tell of its end.
     if (flipped && last.pending && !pending && error && 'kind' in error) this.#say(this.#text((error as LikeError).kind))
     if (error && error.message !== last.error?.message) report(this, error)
@@ -282,7 +282,7 @@ export class LikeButtonElement extends Element {
     keepFromAncestors(event)
     if (this.#planned) this.#update()
     const { id, viewer } = this.#followed
-    this.#say(this.#state.delayed ? this.#text('delayed') : '')
+    this.#sayDelay()
     if (id === undefined || !viewer) return this.#show({ ...this.#state, error: new Error('like counter: <like-button> needs a video and a viewer') })
     if (this.#clicks?.id !== id || this.#clicks.ended) this.#clicks = { id, before: this.#state.liked }
     const clicks = this.#clicks
@@ -301,6 +301,13 @@ export class LikeButtonElement extends Element {
       if (kind === 'failed' && this.#state.signedOut) report(this, error) // the state of nobody has no error
       this.#say(this.#text(kind))
     })
+  }
+
+  /** Tells of a delayed click, or hides the message. If nothing renews a ticket, only the next page load brings one. */
+  #sayDelay(): void {
+    const { delayed, error } = this.#state
+    const stuck = isOfTicket(error) && !this.#followed.viewer?.counter.tickets.renewal
+    this.#say(delayed ? this.#text(stuck ? 'ticket' : 'delayed') : '')
   }
 
   #text(kind: keyof typeof texts): string {

@@ -3,6 +3,11 @@ import { attempt } from './attempt.js'
 /** The document, or undefined outside a browser. */
 export const page = globalThis.document as Document | undefined
 
+/** Resolves once the page is not hidden. */
+export async function shown(): Promise<void> {
+  while (page?.hidden) await new Promise((done) => page!.addEventListener('visibilitychange', done, { once: true }))
+}
+
 /**
  * Returns the options for a request whose answer must not be older than its headers allow. On a page from the history,
  * or in a restored or duplicated tab, a browser takes an answer of any age from its cache. Other pages do not ask for

@@ -28,7 +28,16 @@ export async function send<T>(url: string, init: RequestInit, token?: string | n
   throw new LikeError(body?.refused ? 'ticket' : 'failed', body?.detail ?? `unexpected answer with status ${status}`, final ? undefined : retryAfterOf(answer), status)
 }
 
+/** Calls a function of the site. Rejects if that throws, or does not answer in time. */
+export const inTime = <T>(ask: () => Promise<T> | T): Promise<T> => new Promise((resolve, reject) => {
+  const timer = setTimeout(reject, timeout, 'the function did not answer in time')
+  void (async () => ask())().then(resolve, reject).finally(() => clearTimeout(timer))
+})
+
 export const trimmed = (url: string | URL): string => String(url).replace(/\/+$/, '')
 
 /** Returns the path of a pair, below /viewers/{viewer}. */
 export const pathOf = (id: string): string => `/likes/${encodeURIComponent(id)}`
+
+// Pages without HTTPS have no crypto.randomUUID, and old libraries replace Array.from.
+export const newSecret = (): string => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('')

@@ -4,7 +4,7 @@ import { LikeError } from './like-error.js'
 import { logOnce } from './log.js'
 import { isAstray, noGateway } from './no-gateway.js'
 import { page } from './page.js'
-import { timeout, type Method } from './requests.js'
+import { inTime, type Method } from './requests.js'
 import { Site } from './site.js'
 import { holder, renewIn } from './token.js'
 
@@ -123,6 +123,11 @@ export class Session {
     if (this.who === guest) this.#guest.fetchToken()
   }
 
+  /** Whether this browser has liked as a guest. */
+  get hadGuest(): boolean {
+    return this.#guest.exists
+  }
+
   /** Renews a guest's token, and passes to `take` the likes of this browser's guests other than the present viewer. */
   async adoptGuest(take: Take): Promise<void> {
     const isGuest = this.who === guest
@@ -143,10 +148,7 @@ export class Session {
   async #ask(): Promise<string | null | undefined> {
     const rejected = this.#rejected
     this.#rejected = false
-    const token = await new Promise<string | null | undefined>((resolve, reject) => {
-      const timer = setTimeout(reject, timeout, 'the function did not answer in time')
-      void (async () => this.#options.token?.(rejected))().then(resolve, reject).finally(() => clearTimeout(timer))
-    })
+    const token = await inTime(() => this.#options.token?.(rejected))
     if (token || this.#options.name !== undefined || !this.#guest.possible) return token
     const { exists } = this.#guest
     this.#astray = false

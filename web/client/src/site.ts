@@ -1,4 +1,5 @@
 import { raise } from './ids.js'
+import { toJson } from './json.js'
 import { LikeError } from './like-error.js'
 import { send, trimmed, type Method } from './requests.js'
 
@@ -47,7 +48,7 @@ export class Site {
     this.prepare()
     const api = this.#api ?? (this.#config ?? (await this.#load())).api
     // With keepalive, a click arrives even if the viewer leaves the page. A body of plain text needs no preflight.
-    return send<T>(trimmed(api) + path, { method, keepalive: true, ...(body && { body: JSON.stringify(body) }) }, token).catch(async (error: LikeError) => {
+    return send<T>(trimmed(api) + path, { method, keepalive: true, ...(body && { body: toJson(body) }) }, token).catch(async (error: LikeError) => {
       if (this.#api !== undefined) throw error
       // The API may have moved, and its old address may give any answer. Only a final error waits to learn that.
       this.expire()

@@ -18,7 +18,7 @@ export type LikeState = {
   stale: boolean
   /** True while a click is not confirmed. */
   pending: boolean
-  /** True while a click could not be sent, and is tried again. */
+  /** True while a click could not be sent, or has no answer for some seconds. */
   delayed?: boolean
   signedOut: boolean
   /** Why the last click was taken back, or why `liked` or `total` cannot be read. Its `kind` is 'ticket' while a new one is needed. */
@@ -37,6 +37,7 @@ export type Video = {
   handedOver?: boolean | undefined // whether the browser has stored that
   countError?: Error | undefined
   count: Count
+  dropTickets?: () => void // ends their renewal
   since: number // when the video appeared, or its total was last known to include the viewer's clicks
   kept?: string // the Recent that this tab has kept, as JSON
   watched?: string // the Watch that this tab has kept, as JSON
@@ -51,6 +52,9 @@ export const recountAt = ({ count, followers }: Video): number => (!page?.hidden
 
 /** Reports whether the total keeps itself up to date. */
 export const isLive = ({ followers }: Video): boolean => [...followers].some(({ counts, live }) => counts && live)
+
+/** Reports whether a heart is on view that no live total would correct after an erasure. */
+export const isUnwatched = (video: Video): boolean => !!page && !page.hidden && !!video.choice.liked && !video.choice.pending && video.followers.size > 0 && !isLive(video)
 
 /**
  * Takes over the click that another page or tab has kept. While the viewer is unknown, only the number shows it: that

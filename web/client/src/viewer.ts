@@ -1,20 +1,20 @@
 // This module is the client of one viewer. It runs in a browser, or in Node.js 26 or newer.
 
 import { attempt } from './attempt.js'
-import { Choice, type News, type Read } from './choice.js'
+import { Choice, type Click, type News, type Read } from './choice.js'
 import { Count } from './count.js'
 import { counterOf } from './counters.js'
-import { guest } from './guest.js'
+import { guest, type Take } from './guest.js'
 import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Recents, Watches } from './kept.js'
 import { isOfTicket, LikeError } from './like-error.js'
 import { logOnce } from './log.js'
-import { page } from './page.js'
+import { page, shown } from './page.js'
 import { Pairs } from './pairs.js'
 import { Session, type ViewerOptions } from './session.js'
 import type { Freshness } from './types.js'
-import { announce, holdForTab, isLive, keptFor, newVideo, recall, recountAt, release, storeClick, storeLastTotal, storeRecent, storeWatch, type LikeState, type Video } from './video.js'
+import { announce, holdForTab, isLive, isUnwatched, keptFor, newVideo, recall, recountAt, release, storeClick, storeLastTotal, storeRecent, storeWatch, type LikeState, type Video } from './video.js'
 
 export { LikeError }
 export type { LikeErrorKind } from './like-error.js'
@@ -34,6 +34,7 @@ type Message = { who: string | null; id?: string | undefined; news?: News }
 
 const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
 const atOnce = 200 // videos in one read
+const recheckAfter = 60_000 // milliseconds between reads of the hearts that have no live total
 const moveAgain = 5000 // milliseconds after which the move of a guest's likes goes on, at least
 const limitedFor = 600_000 // the same, if the user could not take a like
 
@@ -52,6 +53,8 @@ export class Viewer {
   #tabs: BroadcastChannel | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
   #wakeAt = Infinity
+  #rechecks: ReturnType<typeof setTimeout> | undefined
+  #finishMove: (() => void) | undefined // set while a like is both the guest's and the viewer's
 
   /** The counts come from `counter`; by default, from the one that the elements of this gateway share. */
   constructor(options: ViewerOptions & { counter?: LikeCounter } = {}) {
@@ -62,8 +65,9 @@ export class Viewer {
     this.#recents = new Recents(this.#session.gateway, Date.now())
     this.#watches = new Watches(this.#session.gateway)
     this.counter = options.counter ?? counterOf(this.#session.gateway)
-    // A page without buttons sends and watches the clicks of the last page, too.
-    if (this.#outbox.all(Date.now()).length === 0 && this.#watches.contested(Date.now()).length === 0) return
+    // A page without buttons sends and watches the clicks of the last page, too, and moves a guest's likes.
+    const moves = this.#signsIn && this.#session.hadGuest
+    if (!moves && this.#outbox.all(Date.now()).length === 0 && this.#watches.contested(Date.now()).length === 0) return
     queueMicrotask(() => {
       if (this.#signsIn) this.#resume(undefined)
       this.#identify()
@@ -147,11 +151,9 @@ export class Viewer {
       if (before && likes.total < before.total && (likes.total <= 0 || before.stale) && video.choice.liked) video.choice.hear({})
       counted({ likes, countError: undefined })
     }, (countError) => counted({ countError }), { live })
-    const unlisten = this.counter.tickets.listen((changed) => changed === id && this.#show(video))
     this.#show(video)
     return () => {
       stop()
-      unlisten()
       video.followers.delete(follower)
       this.#wake(Date.now() + gather)
     }
@@ -167,22 +169,26 @@ export class Viewer {
     if (this.#session.who === null) await this.#session.insist() // the user may have signed in since
     const { choice, count, waiters } = this.#video(id)
     if (choice.unsent && !liked) this.#session.prepareUnlike()
+    this.counter.tickets.retry(id, 'like')
     count.hold(choice.liked)
     choice.press(liked, Date.now(), until)
     const ended = new Promise<boolean | LikeError>((done) => waiters.push(done))
     this.#work()
     const result = await ended
-    return result instanceof LikeError ? raise(result) : result
+    return typeof result === 'boolean' ? result : raise(result) // the error may be of another copy of the script
   }
 
   #video(id: string): Video {
     if (page && !this.#listens) this.#listen(page)
-    let video = this.#videos.get(id)
-    if (!video) {
-      video = newVideo(id)
-      this.#videos.set(id, video)
-      this.#recall(video)
-    }
+    const known = this.#videos.get(id)
+    if (known) return known
+    const [video, { tickets }] = [newVideo(id), this.counter]
+    video.dropTickets = tickets.keep(id, () => {
+      if (!tickets.lackOf(id, 'like') || tickets.denies(id, 'like')) video.choice.hurry()
+      this.#show(video)
+    })
+    this.#videos.set(id, video)
+    this.#recall(video)
     return video
   }
 
@@ -237,11 +243,12 @@ export class Viewer {
   #leave(hidden = false): void {
     const { who } = this.#session
     if (!who) return
+    this.#finishMove?.()
     for (const [id, video] of this.#videos) {
       if (!video.choice.pending) continue
       const click = video.choice.leave(Date.now(), hidden)
-      if (click) this.#write(id, click.liked).catch(() => undefined) // it counts as lost
-      storeWatch(video, this.#watches, who, this.counter.tickets.of(id), Date.now())
+      if (click) this.#write(id, click).catch(() => undefined) // it counts as lost
+      storeWatch(video, this.#watches, who, this.counter.tickets.of(id, 'like'), Date.now())
       for (const lost of video.choice.watch.lost) this.#tell(id, { lost })
     }
   }
@@ -271,6 +278,7 @@ export class Viewer {
     if (who !== undefined) this.#tell()
     if (anew) {
       this.#pairs.forget()
+      this.counter.tickets.askAgain()
       for (const video of this.#videos.values()) {
         for (const done of video.waiters.splice(0)) done(this.#session.gone())
         const { liked, pending } = video.choice
@@ -317,20 +325,38 @@ export class Viewer {
 
   /** Gives the likes and the unsent clicks of this browser's earlier guests to the present viewer. */
   async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
-    const take = async (id: string, ticket: string | undefined) => {
+    const take: Take = async (id, given, takeBack) => {
+      await shown() // a phone may end a hidden page without a word
       if (who !== this.#session.who) throw this.#session.gone()
-      const receipt = await this.#pairs.write('PUT', id, (who !== guest && ticket) || this.counter.tickets.of(id))
-        .catch((error: LikeError) => (error.status === 404 || isOfTicket(error) ? undefined : raise(error)))
-      if (!receipt) return false // the site no longer has that video, or does not let it be liked
-      this.#tell(id, { receipt })
-      this.#hear(id, { receipt })
-      const { liked } = await this.#pairs.check([id], receipt)
-      return liked.includes(id) || raise(new LikeError('refused', 'the viewer may be at a limit', limitedFor))
+      const ticket = (who !== guest && given) || this.counter.tickets.of(id, 'like')
+      const click = { liked: true, at: Date.now(), until: Date.now() + keptFor }
+      let handedOver = false
+      if (page && !this.#listens) this.#listen(page)
+      // If the page ends now, the like must not count twice. As an unsent click, it is not lost either.
+      this.#finishMove = () => {
+        if (handedOver || who !== this.#session.who) return
+        handedOver = this.#outbox.put({ who, id, click, ticket })
+        if (handedOver) takeBack().catch(() => undefined) // the next move finds it again
+      }
+      return this.#give(id, ticket).finally(() => {
+        this.#finishMove = undefined
+        if (handedOver && who === this.#session.who) this.#resume(who)
+      })
     }
     const error = await this.#session.adoptGuest(take).catch((error: LikeError) => error)
     if (who !== this.#session.who) return
     if (error?.retryAfter !== undefined) setTimeout(() => void this.#adoptGuest(who, Math.min(2 * pause, limitedFor)), Math.max(error.retryAfter, pause))
     else if (who !== guest) this.#resume(guest)
+  }
+
+  /** Likes a video without a click, and reports whether the viewer has that like. */
+  async #give(id: string, ticket: string | undefined): Promise<boolean> {
+    const receipt = await this.#pairs.write('PUT', id, ticket).catch((error: LikeError) => (error.status === 404 || isOfTicket(error) ? undefined : raise(error)))
+    if (!receipt) return false // the site no longer has that video, or does not let it be liked
+    this.#tell(id, { receipt })
+    this.#hear(id, { receipt })
+    const { liked } = await this.#pairs.check([id], receipt)
+    return liked.includes(id) || raise(new LikeError('refused', 'the viewer may be at a limit', limitedFor))
   }
 
   #tell(id?: string, news?: News): void {
@@ -356,10 +382,20 @@ export class Viewer {
     // In this order, another tab finds the receipt as soon as the click has left the outbox.
     storeRecent(video, this.#recents, who, now)
     const { tickets } = this.counter
-    if (who) storeWatch(video, this.#watches, who, tickets.of(video.id), now)
-    storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest, tickets.of(video.id))
-    this.#wake(Math.max(now + gather, Math.min(choice.due, recountAt(video))))
-    announce(video, who === null, tickets.errorOf(video.id))
+    if (who) storeWatch(video, this.#watches, who, tickets.of(video.id, 'like'), now)
+    storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest, tickets.of(video.id, 'like'))
+    this.#wake(Math.max(now + gather, Math.min(choice.due, choice.slowAt, recountAt(video))))
+    if (isUnwatched(video)) this.#rechecks ??= setTimeout(() => this.#recheck(), recheckAfter)
+    announce(video, who === null, tickets.errorOf(video.id, 'see', 'like'))
+  }
+
+  #recheck(): void {
+    this.#rechecks = undefined
+    for (const video of [...this.#videos.values()].filter(isUnwatched)) {
+      video.count.mark(true)
+      video.choice.hear({})
+      this.#show(video)
+    }
   }
 
   #wake(at: number): void {
@@ -382,13 +418,14 @@ export class Viewer {
     for (const [id, video] of this.#videos) {
       const { choice, followers } = video
       if (followers.size === 0 && !choice.busy(now)) {
+        video.dropTickets!()
         this.#videos.delete(id)
         continue
       }
       if (now >= recountAt(video)) void this.#recount(video)
       const step = choice.next(now)
       if (step && 'write' in step) {
-        void this.#write(id, step.write.liked)
+        void this.#write(id, step.write)
           .catch((error: LikeError) => error)
           .then((result) => {
             if (video.choice !== choice) return // the viewer has changed
@@ -406,15 +443,11 @@ export class Viewer {
     for (const [after, steps] of reads) for (const ids of grouped([...steps.keys()], atOnce)) void this.#read(ids, steps, after)
   }
 
-  /** Writes a click. If its ticket is refused, it tries the video's next one. */
-  async #write(id: string, liked: boolean): Promise<string> {
+  /** Writes a click. A like that lacks a ticket fails for now, if a new one may come. Only a button can ask its page for one. */
+  async #write(id: string, { liked, until }: Click): Promise<string> {
+    if (!liked) return this.#pairs.write('DELETE', id)
     const { tickets } = this.counter
-    const ticket = tickets.of(id)
-    return this.#pairs.write(liked ? 'PUT' : 'DELETE', id, ticket).catch((error: LikeError) => {
-      if (!isOfTicket(error)) throw error
-      tickets.refuse(id, ticket, error.message.replace('like counter: ', ''), false)
-      throw tickets.errorOf(id) ?? new LikeError('failed', 'the ticket has changed', 0, error.status)
-    })
+    return tickets.spend(id, 'like', (ticket) => this.#pairs.write('PUT', id, ticket), !!(until ?? tickets.renewal))
   }
 
   /** Lets the total speak for itself again. Unless it is live and shows the click, it may be old, and is read first. */

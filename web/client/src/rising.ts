@@ -1,0 +1,38 @@
+import { heartIcon, part } from './dom.js'
+
+// The hearts start at the count's end, and lie over the page without taking its clicks or its room.
+export const risingLook =
+  '[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;flex:none;pointer-events:none}' +
+  '[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0}'
+
+const mostAtOnce = 24 // hearts in the air; more would only cover each other
+const mostOfOthers = 6 // of one change of the total, so that there is always room for the visitor's own
+const spread = 900 // milliseconds over which the hearts of one change set off
+
+/** The hearts that rise beside a count. */
+export class Rising {
+  readonly region = part('span', 'rising')
+
+  /** Lets hearts rise, unless the visitor prefers reduced motion. The visitor's `own` is larger, and sets off at once. */
+  add(count: number, own: boolean): void {
+    if (document.hidden || !globalThis.matchMedia?.('(prefers-reduced-motion:no-preference)').matches) return
+    const room = mostAtOnce - this.region.childElementCount - (own ? 0 : mostOfOthers)
+    for (let i = Math.min(count, mostOfOthers, room); i > 0; i--) this.#launch(own, own || count === 1 ? 0 : spread * Math.random())
+  }
+
+  #launch(own: boolean, delay: number): void {
+    const heart = heartIcon()
+    heart.setAttribute('part', 'rising-heart')
+    const [sway, size, height] = [2 * Math.random() - 1, own ? 1.15 : 0.65 + 0.3 * Math.random(), 6 + 2 * Math.random()]
+    const at = (x: number, y: number, scale: number) => `translate(${sway * x}em,${-height * y}em) rotate(${sway * x * 18}deg) scale(${size * scale})`
+    if (!own) heart.style.filter = `hue-rotate(${Math.round(80 * Math.random() - 45)}deg) brightness(1.2)`
+    this.region.append(heart)
+    const flight = heart.animate([
+      { transform: at(0, 0, 0.3), opacity: 0 },
+      { transform: at(0.3, 0.14, 1), opacity: 1, offset: 0.12 },
+      { transform: at(1, 0.6, 1), opacity: 0.85, offset: 0.58 },
+      { transform: at(0.4, 1, 0.85), opacity: 0 },
+    ], { duration: 1800 + 600 * Math.random(), delay })
+    flight.onfinish = flight.oncancel = () => heart.remove()
+  }
+}
