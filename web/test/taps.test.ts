@@ -21,6 +21,7 @@ class Api {
     const { likes: [like] } = JSON.parse(init.body as string) as { likes: [Like] }
     expect([init.method, init.headers, init.keepalive, like.count >= 1 && like.count <= 50]).toEqual(['POST', {}, true, true])
     this.likes.push(like)
+    if (!like.ticket) return problem(401)
     const store = () => {
       if (Date.now() < (this.#keys.get(like.key) ?? 0)) return
       this.#keys.set(like.key, Date.now() + 10 * minutes)
@@ -131,6 +132,14 @@ test('taps wait for a ticket for hearts, unless the site has none', async () => 
   await tap(70)
   await pass(2000)
   expect(shown()).toMatchObject({ pending: false, error: { kind: 'ticket' } })
+  api.fault = () => undefined
+  await tap(2)
+  await pass(2000)
+  expect([api.total, api.likes.at(-1)!.ticket, shown()]).toMatchObject([3, undefined, { error: { kind: 'ticket' } }])
+  renewTickets(hearts.counter, () => ({ live: 'h0.third' }))
+  await tap(2)
+  await pass(3000)
+  expect(api.total).toBe(5)
 })
 
 test('the number has each tap at once, and never twice', async () => {

@@ -2,7 +2,6 @@
 
 import { attempt } from './attempt.js'
 import { heart } from './heart.js'
-import type { VideoId } from './ids.js'
 import { isOfTicket } from './like-error.js'
 import { logOnce } from './log.js'
 
@@ -66,12 +65,6 @@ export function upgrade(host: HTMLElement, names: readonly string[]): void {
     const early = Object.getOwnPropertyDescriptor(host, name)
     if (early && Reflect.deleteProperty(host, name)) Reflect.set(host, name, early.value)
   }
-}
-
-/** Returns the id in an element's attribute `video`, as it was `assigned` if the attribute still stands for that. */
-export function idOf(host: HTMLElement, assigned: VideoId | null | undefined): VideoId | undefined {
-  const id = host.getAttribute('video') || undefined
-  return id === String(assigned) ? (assigned ?? id) : id
 }
 
 /** Sets an attribute, or removes it if the value is missing. */

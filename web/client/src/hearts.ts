@@ -117,6 +117,8 @@ export class Hearts {
     const [video, sent, offline] = [this.#id, Date.now(), isOffline()]
     const post = async (ticket: string | undefined) => {
       const { stored } = await this.#site.send<{ stored?: number }>('POST', '/likes', undefined, { likes: [{ video, ...parcel, ticket }] })
+        // Without a ticket, the API takes the request for a server's batch, and asks for a key.
+        .catch((error: LikeError) => raise(!ticket && error.status === 401 ? new LikeError('ticket', 'none allows hearts') : error))
       if (!stored) throw new LikeError('failed', 'the answer is not that of the API', 0)
     }
     const error = await this.counter.tickets.spend(video, 'hearts', post, true).then(() => undefined, (error: LikeError) => error)
@@ -151,7 +153,7 @@ export class Hearts {
 
   #announce(): void {
     const { waiting, delayed } = this.#taps
-    const error = this.counter.tickets.errorOf(this.#id, 'see', 'hearts') ?? [this.#taps.error, this.#countError].find((other) => other && !isOfTicket(other))
+    const error = this.counter.tickets.errorOf(this.#id, 'hearts', 'see') ?? [this.#taps.error, this.#countError].find((other) => other && !isOfTicket(other))
     const state = { total: this.#total, stale: !!this.#likes && (this.#likes.stale || !!this.#countError), pending: waiting > 0, delayed, error }
     const text = JSON.stringify({ ...state, error: error?.message })
     for (const follower of this.#followers) {

@@ -1,9 +1,10 @@
 import { defaultViewerOf, isDefault } from './default-viewers.js'
-import { draw, Element, heartIcon, idOf, isOff, isOn, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, heartIcon, isOff, isOn, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import { isOfTicket, type LikeError, type LikeErrorKind } from './like-error.js'
 import { logOnce } from './log.js'
 import { Message, messageLook } from './message.js'
+import { VideoElement } from './video-element.js'
 import type { InitialState, LikeState, Viewer } from './viewer.js'
 
 // The element takes the page's font and color. A pressed heart is filled, so that color is not the only sign.
@@ -62,13 +63,12 @@ export type LikeChange = { video: string; liked: boolean }
  * they apply. A confirmed click fires `likechange`, a click without a signed-in user `signedout`, and a refused
  * `ticket` fires `ticketneeded`.
  */
-export class LikeButtonElement extends Element {
+export class LikeButtonElement extends VideoElement {
   static readonly observedAttributes = ['video', 'ticket', 'gateway', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
     'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'needs-ticket', 'error', 'disabled', 'tabindex']
   /** Lets the browser apply `disabled`, <fieldset disabled> and <label>. The button gives its form no value. */
   static readonly formAssociated = true
   #viewer: Viewer | null | undefined
-  #assigned: VideoId | null | undefined // kept as it came, so that a rounded number or an object is refused
   #parts: Parts | undefined
   #followed: { id?: VideoId | undefined; viewer?: Viewer | undefined } = {}
   #given: InitialState = {} // what the page has written since the last update
@@ -102,34 +102,6 @@ export class LikeButtonElement extends Element {
     if (viewer === this.#viewer) return
     this.#viewer = viewer
     this.#plan()
-  }
-
-  /** The attribute `video`. */
-  get video(): string | null {
-    return this.getAttribute('video')
-  }
-
-  set video(id: VideoId | null | undefined) {
-    this.#assigned = id
-    reflect(this, 'video', id)
-  }
-
-  /** The attribute `ticket`. */
-  get ticket(): string | null {
-    return this.getAttribute('ticket')
-  }
-
-  set ticket(ticket: string | null | undefined) {
-    reflect(this, 'ticket', ticket)
-  }
-
-  /** The attribute `gateway`. */
-  get gateway(): string | null {
-    return this.getAttribute('gateway')
-  }
-
-  set gateway(url: string | URL | null | undefined) {
-    reflect(this, 'gateway', url)
   }
 
   /** The attribute `disabled`. */
@@ -186,10 +158,6 @@ export class LikeButtonElement extends Element {
     this.#parts?.button.focus(options)
   }
 
-  get #id(): VideoId | undefined {
-    return idOf(this, this.#assigned)
-  }
-
   #draw(): Parts {
     const button = part('button', 'button') as HTMLButtonElement
     const parts = { button, heart: heartIcon(), label: part('span', 'label'), count: part('span', 'count'), message: new Message(button) }
@@ -232,7 +200,7 @@ export class LikeButtonElement extends Element {
       if (stop) this.#initial = { liked: this.#state.liked, total: this.#state.total } // for when it is put back
       return stop?.()
     }
-    const [id, viewer, last, count] = [this.#id, this.viewer, this.#followed, this.#counts]
+    const [id, viewer, last, count] = [this.videoId, this.viewer, this.#followed, this.#counts]
     const other = last.id !== undefined && id !== last.id
     const initial = other ? this.#given : { ...this.#initial, ...this.#given }
     // A page does not write a `pressed` that stays, but one that the element has set says nothing of another video.
@@ -294,7 +262,7 @@ export class LikeButtonElement extends Element {
     }, (error: LikeError) => {
       const { kind = 'failed', remedy } = error
       clicks.ended = true
-      if (id !== this.#id) return
+      if (id !== this.videoId) return
       // MooTools replaces Event.
       if (kind === 'signed-out' && !this.dispatchEvent(new CustomEvent('signedout', { bubbles: true, composed: true, cancelable: true }))) return
       if (remedy) logOnce('warn', remedy)

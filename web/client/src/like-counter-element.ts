@@ -1,9 +1,10 @@
 import { counterOf } from './counters.js'
-import { draw, Element, heartIcon, idOf, isOff, languageOf, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, heartIcon, isOff, languageOf, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { isAstray, noGateway } from './no-gateway.js'
 import { trimmed } from './requests.js'
+import { VideoElement } from './video-element.js'
 
 type State = { total?: number; stale?: boolean; error?: Error }
 
@@ -27,7 +28,7 @@ const missesGateway = ({ cause, name }: Error): boolean => (cause instanceof Res
  * It starts from the number in the attribute `total`. With live="off", it reads the number once.
  * Screen readers say `label` after the number, or the attribute for the number's plural form, such as `label-one`.
  */
-export class LikeCounterElement extends Element {
+export class LikeCounterElement extends VideoElement {
   static readonly observedAttributes = ['video', 'ticket', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error',
     'label', 'label-zero', 'label-one', 'label-two', 'label-few', 'label-many']
   /** Returns the gateway's URL for an element that has no attribute `gateway`; '' means the page's own origin. */
@@ -36,35 +37,6 @@ export class LikeCounterElement extends Element {
   #followed: { id?: VideoId | undefined; counter?: LikeCounter } = {}
   #state: State = {}
   #given: number | undefined // the attribute `total`, unless it was written for another video
-  #assigned: VideoId | null | undefined // kept as it came, so that a rounded number or an object is refused
-
-  /** The attribute `video`. */
-  get video(): string | null {
-    return this.getAttribute('video')
-  }
-
-  set video(id: VideoId | null | undefined) {
-    this.#assigned = id
-    reflect(this, 'video', id)
-  }
-
-  /** The attribute `ticket`. */
-  get ticket(): string | null {
-    return this.getAttribute('ticket')
-  }
-
-  set ticket(ticket: string | null | undefined) {
-    reflect(this, 'ticket', ticket)
-  }
-
-  /** The attribute `gateway`. */
-  get gateway(): string | null {
-    return this.getAttribute('gateway')
-  }
-
-  set gateway(url: string | URL | null | undefined) {
-    reflect(this, 'gateway', url)
-  }
 
   connectedCallback(): void {
     upgrade(this, ['video', 'ticket', 'gateway'])
@@ -87,7 +59,7 @@ export class LikeCounterElement extends Element {
 
   #follow(): void {
     this.#stop?.()
-    const id = idOf(this, this.#assigned)
+    const id = this.videoId
     const gateway = trimmed(this.gateway ?? LikeCounterElement.gatewayOf(this))
     const counter = counterOf(gateway)
     const last = this.#followed

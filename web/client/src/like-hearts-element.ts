@@ -1,9 +1,10 @@
-import { draw, Element, heartIcon, idOf, isOn, markTicket, part, reflect, report, upgrade, written } from './dom.js'
+import { draw, heartIcon, isOn, markTicket, part, reflect, report, upgrade, written } from './dom.js'
 import { Hearts, type HeartsState } from './hearts.js'
 import type { VideoId } from './ids.js'
 import { isOfTicket } from './like-error.js'
 import { Message, messageLook } from './message.js'
 import { Rising, risingLook } from './rising.js'
+import { VideoElement } from './video-element.js'
 
 // The element takes the page's font and color.
 const look =
@@ -37,11 +38,10 @@ type Parts = { button: HTMLButtonElement; count: HTMLElement; rising: Rising; me
  * <like-hearts video="live" ticket="h…"> sends a heart for each tap, and shows everybody's hearts rising beside their
  * count. It has the attributes `pending`, `delayed`, `stale`, `needs-ticket` and `error` while they apply.
  */
-export class LikeHeartsElement extends Element {
+export class LikeHeartsElement extends VideoElement {
   static readonly observedAttributes = ['video', 'ticket', 'gateway', 'label', 'subject', 'compact', 'lang', 'disabled']
   /** The gateway of the elements without the attribute `gateway`; '' means the page's own origin. */
   static defaultGateway = ''
-  #assigned: VideoId | null | undefined // kept as it came, so that a rounded number or an object is refused
   #parts: Parts | undefined
   #followed: { id?: VideoId | undefined; gateway?: string; hearts?: Hearts } = {}
   #state: Partial<HeartsState> = {}
@@ -49,27 +49,8 @@ export class LikeHeartsElement extends Element {
   #planned = false
   #stop: (() => void) | undefined
 
-  /** The attribute `video`. */
-  get video(): string | null {
-    return this.getAttribute('video')
-  }
-
-  set video(id: VideoId | null | undefined) {
-    this.#assigned = id
-    reflect(this, 'video', id)
-  }
-
-  /** The attribute `ticket`. */
-  get ticket(): string | null {
-    return this.getAttribute('ticket')
-  }
-
-  set ticket(ticket: string | null | undefined) {
-    reflect(this, 'ticket', ticket)
-  }
-
   connectedCallback(): void {
-    upgrade(this, ['video', 'ticket'])
+    upgrade(this, ['video', 'ticket', 'gateway'])
     this.#parts ??= this.#draw()
     this.#update()
   }
@@ -115,7 +96,7 @@ export class LikeHeartsElement extends Element {
     const { button, message } = this.#parts!
     button.disabled = isOn(this.getAttribute('disabled'))
     button.setAttribute('aria-label', `${this.getAttribute('label') || 'Send a heart'} ${this.getAttribute('subject') ?? ''}`.trim())
-    const [id, gateway] = [idOf(this, this.#assigned), this.getAttribute('gateway') ?? LikeHeartsElement.defaultGateway]
+    const [id, gateway] = [this.videoId, this.gateway ?? LikeHeartsElement.defaultGateway]
     if (id !== this.#followed.id || gateway !== this.#followed.gateway) {
       this.#followed = { id, gateway }
       this.#show({})

@@ -386,7 +386,7 @@ export class Viewer {
     storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest, tickets.of(video.id, 'like'))
     this.#wake(Math.max(now + gather, Math.min(choice.due, choice.slowAt, recountAt(video))))
     if (isUnwatched(video)) this.#rechecks ??= setTimeout(() => this.#recheck(), recheckAfter)
-    announce(video, who === null, tickets.errorOf(video.id, 'see', 'like'))
+    announce(video, who === null, tickets.errorOf(video.id, 'like', 'see'))
   }
 
   #recheck(): void {
