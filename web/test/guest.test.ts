@@ -222,6 +222,15 @@ test.for([1, 2, 3, 4, 5, 6, 7, 8].flatMap((last) => [[last, true], [last, false]
     expect(pairs()).toEqual(['ann cat', 'ann dog'])
   })
 
+test('a user who leaves counts once, although the browser has aborted the read of the move', async () => {
+  await visit(['cat'])
+  servers.answer = (request) => (request.startsWith('GET ann') ? Promise.reject(new Error('aborted')) : undefined)
+  await visit([], ann)
+  leave()
+  await pass()
+  expect(pairs()).toEqual(['ann cat'])
+})
+
 test('a hidden page, which a phone may end at any time, moves no further like', async ({ onTestFinished }) => {
   const hide = (hidden: boolean) => (Object.assign(document, { hidden }), fire('visibilitychange'))
   onTestFinished(() => void Object.assign(document, { hidden: false }))

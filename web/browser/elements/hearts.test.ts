@@ -85,7 +85,7 @@ inBrowsers({ main: false, settings: withTickets }, (browser) => {
 
   test.for([[360, 'light'], [1000, 'dark']] as const)('a storm of hearts is bounded, accessible, and moves nothing at %d pixels, %s', async ([width, scheme]) => {
     await site.tab.resize(width, 420)
-    await open(undefined, `<style>:root { color-scheme: ${scheme} }</style><h1>The concert</h1><div style="height: 180px; margin: 1em 0; background: #456"></div>`)
+    await open(undefined, `<style>:root { color-scheme: ${scheme}; background: Canvas }</style><h1>The concert</h1><div style="height: 180px; margin: 1em 0; background: #456"></div>`)
     const room = `[document.documentElement.scrollWidth, document.documentElement.scrollHeight]`
     const before = await site.tab.run(room)
     await others(50)

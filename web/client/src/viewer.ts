@@ -54,7 +54,7 @@ export class Viewer {
   #timer: ReturnType<typeof setTimeout> | undefined
   #wakeAt = Infinity
   #rechecks: ReturnType<typeof setTimeout> | undefined
-  #finishMove: (() => void) | undefined // set while a like is both the guest's and the viewer's
+  #finishMove: (() => void) | undefined // set while a like may be both the guest's and the viewer's
 
   /** The counts come from `counter`; by default, from the one that the elements of this gateway share. */
   constructor(options: ViewerOptions & { counter?: LikeCounter } = {}) {
@@ -329,19 +329,19 @@ export class Viewer {
       await shown() // a phone may end a hidden page without a word
       if (who !== this.#session.who) throw this.#session.gone()
       const ticket = (who !== guest && given) || this.counter.tickets.of(id, 'like')
-      const click = { liked: true, at: Date.now(), until: Date.now() + keptFor }
-      let handedOver = false
+      const at = Date.now()
       if (page && !this.#listens) this.#listen(page)
       // If the page ends now, the like must not count twice. As an unsent click, it is not lost either.
       this.#finishMove = () => {
-        if (handedOver || who !== this.#session.who) return
-        handedOver = this.#outbox.put({ who, id, click, ticket })
-        if (handedOver) takeBack().catch(() => undefined) // the next move finds it again
-      }
-      return this.#give(id, ticket).finally(() => {
         this.#finishMove = undefined
-        if (handedOver && who === this.#session.who) this.#resume(who)
-      })
+        if (who !== this.#session.who || !this.#outbox.put({ who, id, click: { liked: true, at, until: Date.now() + keptFor }, ticket })) return
+        takeBack().catch(() => undefined) // the next move finds it again
+        this.#resume(who)
+      }
+      const taken = await this.#give(id, ticket).catch((error: LikeError) => error)
+      // After other failures the viewer may have the like. Firefox and WebKit abort requests before `pagehide`.
+      if (typeof taken === 'boolean' || taken.kind === 'refused' || taken.status === 429) this.#finishMove = undefined
+      return typeof taken === 'boolean' ? taken : raise(taken)
     }
     const error = await this.#session.adoptGuest(take).catch((error: LikeError) => error)
     if (who !== this.#session.who) return
