@@ -14,7 +14,7 @@ function gt(e) {
 	}, gt(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function O(e, t, n) {
+function T(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
@@ -39,9 +39,9 @@ function O(e, t, n) {
 	}) : e[t] = n, e;
 }
 // client/src/like-error.ts
-var A = class extends Error {
+var E = class extends Error {
 	constructor(e, t, n, r) {
-		super(`like counter: ${t}`), O(this, "kind", void 0), O(this, "retryAfter", void 0), O(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
+		super(`like counter: ${t}`), T(this, "kind", void 0), T(this, "retryAfter", void 0), T(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
 	}
 }, i = (e) => e?.kind === "ticket", 
 // client/src/log.ts
@@ -65,13 +65,13 @@ function l(e, t, ...n) {
 		mode: "open",
 		delegatesFocus: n[0]?.nodeName === "BUTTON"
 	});
-	i.append(...n), r && (i.adoptedStyleSheets = [r]), document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", () => u(e)) : u(e);
+	i.append(...n), r && (i.adoptedStyleSheets = [r]), document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", () => te(e)) : te(e);
 }
 var ee = 30;
-function u(e) {
+function te(e) {
 	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > ee) && o("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
-function te(e, t) {
+function u(e, t) {
 	let n = document.createElement(e);
 	return n.setAttribute("part", t), n;
 }
@@ -95,34 +95,30 @@ function re(e, t) {
 		t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 	}
 }
-function ie(e, t) {
-	let n = e.getAttribute("video") || void 0;
-	return n === String(t) ? t ?? n : n;
-}
 function d(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
 }
-var ae = (e) => e !== null && e !== "false", oe = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? ""), se = (e) => /^-?\d+$/.test(e ?? "") ? Number(e) : void 0;
-function ce(e) {
-	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ce(e.getRootNode().host));
+var ie = (e) => e !== null && e !== "false", ae = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? ""), oe = (e) => /^-?\d+$/.test(e ?? "") ? Number(e) : void 0;
+function se(e) {
+	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? se(e.getRootNode().host));
 	return c(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
-function le(e, t) {
-	return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ce(e), ae(e.getAttribute("compact")) ? { notation: "compact" } : {});
+function ce(e, t) {
+	return t === void 0 ? "–" : Math.max(0, t).toLocaleString(se(e), ie(e.getAttribute("compact")) ? { notation: "compact" } : {});
 }
-var ue = /* @__PURE__ */ new WeakMap(), de;
-function fe(e, t) {
+var le = /* @__PURE__ */ new WeakMap(), ue;
+function de(e, t) {
 	if (typeof IntersectionObserver > "u") return () => void 0;
 	let n, r = (e) => {
 		n?.(), n = e ? t() : void 0;
 	};
-	return de ??= new IntersectionObserver((e) => {
-		for (let { target: t, isIntersecting: n } of e) ue.get(t)?.(n);
-	}, { rootMargin: "25%" }), ue.set(e, r), de.observe(e), () => {
-		de.unobserve(e), ue.delete(e), r(!1);
+	return ue ??= new IntersectionObserver((e) => {
+		for (let { target: t, isIntersecting: n } of e) le.get(t)?.(n);
+	}, { rootMargin: "25%" }), le.set(e, r), ue.observe(e), () => {
+		ue.unobserve(e), le.delete(e), r(!1);
 	};
 }
-function pe(e, t, n) {
+function fe(e, t, n) {
 	if (d(e, "needs-ticket", i(t) ? "" : null), !i(t) || t === n) return;
 	let r = { video: e.getAttribute("video") };
 	queueMicrotask(() => e.dispatchEvent(new CustomEvent("ticketneeded", {
@@ -131,7 +127,7 @@ function pe(e, t, n) {
 		detail: r
 	})));
 }
-function me(e, t, n) {
+function pe(e, t, n) {
 	let { message: r } = t;
 	d(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
 		error: t,
@@ -140,12 +136,12 @@ function me(e, t, n) {
 	})) && (o("error", t), n && o("warn", n));
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
-function he(e, t) {
+function me(e, t) {
 	if (t.has(e)) throw TypeError("Cannot initialize the same private elements twice on an object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldInitSpec.js
 function f(e, t, n) {
-	he(e, t), t.set(e, n);
+	me(e, t), t.set(e, n);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/assertClassBrand.js
 function p(e, t, n) {
@@ -161,37 +157,37 @@ function h(e, t, n) {
 	return e.set(p(e, t), n), n;
 }
 // client/src/backoff.ts
-var ge = 5e3, _e = 6e4;
-function et({ headers: e }) {
+var he = 5e3, ge = 6e4;
+function _e({ headers: e }) {
 	let t = e.get("retry-after");
 	return Number(t) * 1e3 || Date.parse(t ?? "") - Date.now() || 0;
 }
-var tt = /* @__PURE__ */ new WeakMap(), nt = /* @__PURE__ */ new WeakMap(), rt = class {
+var et = /* @__PURE__ */ new WeakMap(), tt = /* @__PURE__ */ new WeakMap(), nt = class {
 	constructor() {
-		f(this, tt, 0), f(this, nt, 0);
+		f(this, et, 0), f(this, tt, 0);
 	}
 	get waits() {
-		return Date.now() < m(nt, this);
+		return Date.now() < m(tt, this);
 	}
 	failed(e) {
 		var t, n;
-		let r = e instanceof Error && e.cause instanceof Response ? et(e.cause) : 0;
-		h(nt, this, Date.now() + Math.max(r, Math.min(ge * (2 ** (h(tt, this, (t = m(tt, this), n = t++, t)), n) - 1), _e)));
+		let r = e instanceof Error && e.cause instanceof Response ? _e(e.cause) : 0;
+		h(tt, this, Date.now() + Math.max(r, Math.min(he * (2 ** (h(et, this, (t = m(et, this), n = t++, t)), n) - 1), ge)));
 	}
 	worked() {
-		h(tt, this, h(nt, this, 0));
+		h(et, this, h(tt, this, 0));
 	}
 }, 
 // client/src/ids.ts
-it = 128, at = (e) => typeof e == "object" && e ? [...e] : [e], ot = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
-function st(e, t) {
-	return at(e).flatMap((e) => {
-		let n = ct(e);
-		return n === void 0 ? [String(e)] : (t(ot(e, n), String(e)), []);
+rt = 128, it = (e) => typeof e == "object" && e ? [...e] : [e], at = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
+function ot(e, t) {
+	return it(e).flatMap((e) => {
+		let n = st(e);
+		return n === void 0 ? [String(e)] : (t(at(e, n), String(e)), []);
 	});
 }
-function ct(e) {
-	if (typeof e == "bigint" || Number.isSafeInteger(e)) return ct(String(e));
+function st(e) {
+	if (typeof e == "bigint" || Number.isSafeInteger(e)) return st(String(e));
 	if (typeof e == "number") return "the number is not whole, or too large to be exact; pass the id as a string";
 	if (typeof e != "string") return "the id is neither a string nor a number";
 	if (e === "") return "the id is empty";
@@ -199,31 +195,34 @@ function ct(e) {
 	if (/\p{Cs}/u.test(e)) return "the id has half of a surrogate pair";
 	if (/\p{Cc}/u.test(e)) return "the id has a control character";
 	let t = new TextEncoder().encode(e).length;
-	return t > it ? `the id has ${t} bytes of UTF-8; the limit is ${it}` : void 0;
+	return t > rt ? `the id has ${t} bytes of UTF-8; the limit is ${rt}` : void 0;
 }
 function g(e) {
 	throw e;
 }
-var lt = 7e3;
-function ut(e, t, n) {
+var ct = 7e3;
+function lt(e, t, n) {
 	let r = e.some((e) => n?.(e)), i = [], a = 1e400;
 	for (let o of e) {
-		let e = dt(o).length + (o.includes(",") ? "&id=" : ",").length + (r ? dt(n(o) ?? "").length + 1 : 0);
-		(a + e > lt || i.at(-1).length === t) && (i.push([]), a = 0), i.at(-1).push(o), a += e;
+		let e = ut(o).length + (o.includes(",") ? "&id=" : ",").length + (r ? ut(n(o) ?? "").length + 1 : 0);
+		(a + e > ct || i.at(-1).length === t) && (i.push([]), a = 0), i.at(-1).push(o), a += e;
 	}
 	return i;
 }
-var dt = (e) => encodeURIComponent(e).replaceAll("'", "%27");
-function ft(e, t) {
-	let [n, r] = [e.filter((e) => !e.includes(",")), e.filter((e) => e.includes(","))], i = [...n, ...r].map((e) => dt(t?.(e)?.replaceAll(",", " ") ?? ""));
+var ut = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function dt(e, t) {
+	let [n, r] = [e.filter((e) => !e.includes(",")), e.filter((e) => e.includes(","))], i = [...n, ...r].map((e) => ut(t?.(e)?.replaceAll(",", " ") ?? ""));
 	return [
-		...n.length > 0 ? [`ids=${n.map(dt).join(",")}`] : [],
-		...r.map((e) => `id=${dt(e)}`),
+		...n.length > 0 ? [`ids=${n.map(ut).join(",")}`] : [],
+		...r.map((e) => `id=${ut(e)}`),
 		...i.some(Boolean) ? [`ticket=${i.join(",")}`] : []
 	].join("&");
 }
 // client/src/page.ts
 var _ = globalThis.document;
+async function ft() {
+	for (; _?.hidden;) await new Promise((e) => _.addEventListener("visibilitychange", e, { once: !0 }));
+}
 async function pt(e) {
 	let t = await e.json();
 	return t?.as_of && (t.as_of = e.headers.get("counts-as-of") ?? t.as_of), t;
@@ -254,11 +253,11 @@ function on() {
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
 function v(e, t) {
-	he(e, t), t.add(e);
+	me(e, t), t.add(e);
 }
 var sn = /* @__PURE__ */ new WeakMap(), cn = /* @__PURE__ */ new WeakSet(), ln = class extends EventTarget {
 	constructor(e) {
-		super(), v(this, cn), O(this, "readyState", 0), O(this, "onerror", void 0), f(this, sn, new AbortController());
+		super(), v(this, cn), T(this, "readyState", 0), T(this, "onerror", void 0), f(this, sn, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
@@ -289,75 +288,75 @@ function dn(e) {
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var fn = 20, pn = 5e3, mn = 3e4, hn = 2, gn = () => !!c(() => navigator.serviceWorker.controller), _n = (e) => JSON.parse(e.data), y = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = /* @__PURE__ */ new WeakSet(), cr = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), ur = class {
+var fn = 20, pn = 5e3, mn = 3e4, hn = 2, gn = () => !!c(() => navigator.serviceWorker.controller), _n = (e) => JSON.parse(e.data), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakSet(), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = class {
 	constructor(e, t = 5e3) {
-		v(this, sr), O(this, "works", !1), f(this, y, void 0), f(this, er, void 0), f(this, tr, new rt()), f(this, nr, !1), f(this, rr, void 0), f(this, ir, 1e400), f(this, ar, void 0), f(this, or, void 0), f(this, cr, () => {
-			m(nr, this) && this.open();
-		}), f(this, lr, () => {
-			h(ar, this, void 0);
-			let e = m(y, this).wanted();
-			if (_?.removeEventListener("visibilitychange", m(lr, this)), e && _?.addEventListener("visibilitychange", m(lr, this)), e && !_?.hidden) return m(y, this).begin();
-			p(sr, this, dr).call(this), clearTimeout(m(or, this)), h(or, this, void 0), m(y, this).end?.();
-		}), h(y, this, e), h(er, this, t);
+		v(this, cr), T(this, "works", !1), f(this, er, void 0), f(this, tr, void 0), f(this, nr, new nt()), f(this, rr, !1), f(this, ir, void 0), f(this, ar, 1e400), f(this, or, void 0), f(this, sr, void 0), f(this, lr, () => {
+			m(rr, this) && this.open();
+		}), f(this, ur, () => {
+			h(or, this, void 0);
+			let e = m(er, this).wanted();
+			if (_?.removeEventListener("visibilitychange", m(ur, this)), e && _?.addEventListener("visibilitychange", m(ur, this)), e && !_?.hidden) return m(er, this).begin();
+			p(cr, this, fr).call(this), clearTimeout(m(sr, this)), h(sr, this, void 0), m(er, this).end?.();
+		}), h(er, this, e), h(tr, this, t);
 	}
 	get opened() {
-		return m(or, this) !== void 0;
+		return m(sr, this) !== void 0;
 	}
 	update() {
-		m(ar, this) ?? h(ar, this, setTimeout(m(lr, this), fn));
+		m(or, this) ?? h(or, this, setTimeout(m(ur, this), fn));
 	}
 	open() {
-		p(sr, this, dr).call(this), this.opened || this.pollLater();
-		let e = m(y, this).url();
+		p(cr, this, fr).call(this), this.opened || this.pollLater();
+		let e = m(er, this).url();
 		if (!e) return !1;
 		let t = {
 			url: e,
-			lowPriority: m(y, this).lowPriority
+			lowPriority: m(er, this).lowPriority
 		};
-		h(nr, this, m(tr, this).waits || !an(t, m(cr, this)));
-		let n = !m(nr, this) && c(() => ((e) => gn() ? new ln(e) : new EventSource(e))(e));
+		h(rr, this, m(nr, this).waits || !an(t, m(lr, this)));
+		let n = !m(rr, this) && c(() => ((e) => gn() ? new ln(e) : new EventSource(e))(e));
 		if (!n) return !1;
-		h(rr, this, n), _t.set(this, t), h(ir, this, Date.now() + mn);
-		let r = 1e400, i = () => h(ir, this, Date.now() + hn * r);
+		h(ir, this, n), _t.set(this, t), h(ar, this, Date.now() + mn);
+		let r = 1e400, i = () => h(ar, this, Date.now() + hn * r);
 		n.addEventListener("heartbeat", (e) => {
 			r = _n(e).every, i();
 		});
-		for (let [e, t] of Object.entries(m(y, this).events)) n.addEventListener(e, (e) => {
-			this.works = !0, m(tr, this).worked(), i(), t(_n(e));
+		for (let [e, t] of Object.entries(m(er, this).events)) n.addEventListener(e, (e) => {
+			this.works = !0, m(nr, this).worked(), i(), t(_n(e));
 		});
 		return n.onerror = () => {
-			gn() && n.close(), n.readyState === 2 && m(tr, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, h(ir, this, Date.now() + mn);
+			gn() && n.close(), n.readyState === 2 && m(nr, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, h(ar, this, Date.now() + mn);
 		}, !0;
 	}
-	pollLater(e = m(er, this) * (1 + Math.random() / 2)) {
+	pollLater(e = m(tr, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(m(or, this)), h(or, this, setTimeout(() => {
+		clearTimeout(m(sr, this)), h(sr, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > m(ir, this);
-			e && this.works && m(y, this).silent?.(), (e || m(nr, this) || m(rr, this)?.readyState === 2 || Date.now() > t + pn) && this.open(), m(y, this).poll();
+			let e = Date.now() > m(ar, this);
+			e && this.works && m(er, this).silent?.(), (e || m(rr, this) || m(ir, this)?.readyState === 2 || Date.now() > t + pn) && this.open(), m(er, this).poll();
 		}, e));
 	}
 };
-function dr() {
-	m(rr, this)?.close(), h(rr, this, void 0), _t.delete(this), h(nr, this, !1), h(ir, this, 1e400), this.works = !1;
+function fr() {
+	m(ir, this)?.close(), h(ir, this, void 0), _t.delete(this), h(rr, this, !1), h(ar, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var fr = 100, pr = 5e3, b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), mr = /* @__PURE__ */ new WeakMap(), hr = /* @__PURE__ */ new WeakMap(), gr = /* @__PURE__ */ new WeakMap(), _r = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), ti = /* @__PURE__ */ new WeakMap(), ni = /* @__PURE__ */ new WeakMap(), ri = /* @__PURE__ */ new WeakMap(), ii = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakSet(), ai = class {
+var pr = 100, mr = 5e3, y = /* @__PURE__ */ new WeakMap(), hr = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), gr = /* @__PURE__ */ new WeakMap(), _r = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), ti = /* @__PURE__ */ new WeakMap(), ni = /* @__PURE__ */ new WeakMap(), ri = /* @__PURE__ */ new WeakMap(), ii = /* @__PURE__ */ new WeakMap(), ai = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakSet(), si = class {
 	constructor(e) {
-		v(this, C), f(this, b, void 0), f(this, x, /* @__PURE__ */ new Map()), f(this, S, void 0), f(this, mr, new rt()), f(this, hr, /* @__PURE__ */ new Set()), f(this, gr, /* @__PURE__ */ new Set()), f(this, _r, /* @__PURE__ */ new Set()), f(this, ei, /* @__PURE__ */ new Map()), f(this, ti, 0), f(this, ni, void 0), f(this, ri, !1), f(this, ii, 0), h(b, this, e), h(S, this, new ur({
-			wanted: () => ui.call(p(C, this)),
-			begin: () => p(C, this, si).call(this),
+		v(this, x), f(this, y, void 0), f(this, hr, /* @__PURE__ */ new Map()), f(this, b, void 0), f(this, gr, new nt()), f(this, _r, /* @__PURE__ */ new Set()), f(this, ei, /* @__PURE__ */ new Set()), f(this, ti, /* @__PURE__ */ new Set()), f(this, ni, /* @__PURE__ */ new Map()), f(this, ri, 0), f(this, ii, void 0), f(this, ai, !1), f(this, oi, 0), h(y, this, e), h(b, this, new dr({
+			wanted: () => fi.call(p(x, this)),
+			begin: () => p(x, this, li).call(this),
 			end: () => this.end(),
-			url: () => (h(ei, this, new Map([...m(_r, this)].map((t) => [t, e.tickets.of(t)]))), m(_r, this).size > 0 ? e.url([...m(_r, this)]) : void 0),
+			url: () => (h(ni, this, new Map([...m(ti, this)].map((t) => [t, e.tickets.of(t, "see")]))), m(ti, this).size > 0 ? e.url([...m(ti, this)]) : void 0),
 			events: {
-				...Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => p(C, this, pi).call(this, t(e))])),
+				...Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => p(x, this, hi).call(this, t(e))])),
 				ticket_expired: ({ videos: t }) => {
-					for (let n of t) e.tickets.refuse(n, m(ei, this).get(n), "it has expired", !0);
+					for (let n of t) e.tickets.refuse(n, "see", m(ni, this).get(n), "it has expired");
 				}
 			},
 			silent: () => this.fresh(!0),
-			poll: () => p(C, this, fi).call(this, (e) => !m(S, this).works || !m(_r, this).has(e))
-		})), e.tickets.listen((e) => p(C, this, oi).call(this, e));
+			poll: () => p(x, this, mi).call(this, (e) => !m(b, this).works || !m(ti, this).has(e))
+		})), e.tickets.listen((e) => p(x, this, ci).call(this, e));
 	}
 	follow(e, t, n, r = !0) {
 		let i = {
@@ -365,127 +364,129 @@ var fr = 100, pr = 5e3, b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(st(e, (e, t) => a.push(setTimeout(() => ea(i, e, t)))));
+		}, a = [], o = new Set(ot(e, (e, t) => a.push(setTimeout(() => na(i, e, t)))));
 		for (let e of o) {
-			let n = m(x, this).get(e) ?? {
+			let n = m(hr, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			m(x, this).set(e, n), n.likes && t(n.likes), n.followers.add(i), m(b, this).tickets.hides(e) && a.push(setTimeout(() => p(C, this, oi).call(this, e)));
+			m(hr, this).set(e, n), n.likes && t(n.likes), n.followers.add(i), m(y, this).tickets.hides(e) && a.push(setTimeout(() => p(x, this, ci).call(this, e)));
 		}
-		return m(S, this).update(), () => {
+		let s = [...o].map((e) => m(y, this).tickets.keep(e));
+		return m(b, this).update(), () => {
+			for (let e of s) e();
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = m(x, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && m(x, this).delete(e);
+				let t = m(hr, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && m(hr, this).delete(e);
 			}
-			m(S, this).update();
+			m(b, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return m(gr, this).add(t), p(C, this, li).call(this, fr), () => void m(gr, this).delete(t);
+		return m(ei, this).add(t), p(x, this, di).call(this, pr), () => void m(ei, this).delete(t);
 	}
 	end() {
-		clearTimeout(m(ni, this)), h(ni, this, void 0), h(ti, this, 0);
+		clearTimeout(m(ii, this)), h(ii, this, void 0), h(ri, this, 0);
 	}
 	async read(e, t) {
-		if (e.every((e) => m(b, this).tickets.hides(e)) || m(mr, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : m(b, this).cachedFor), r = m(ii, this);
-		for (let t of e) m(hr, this).add(t);
+		if (e.every((e) => m(y, this).tickets.hides(e)) || m(gr, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : m(y, this).cachedFor), r = m(oi, this);
+		for (let t of e) m(_r, this).add(t);
 		try {
 			var i;
-			let r = await m(b, this).counts(e, (e, t) => p(C, this, mi).call(this, e, t), t);
-			return m(mr, this).worked(), h(ii, this, (i = m(ii, this), ++i)), p(C, this, pi).call(this, r, n), ui.call(p(C, this)) || m(S, this).update(), !r.stale && !e.some((e) => m(b, this).tickets.hides(e));
+			let r = await m(y, this).counts(e, (e, t) => p(x, this, gi).call(this, e, t), t);
+			return m(gr, this).worked(), h(oi, this, (i = m(oi, this), ++i)), p(x, this, hi).call(this, r, n), fi.call(p(x, this)) || m(b, this).update(), !r.stale && !e.some((e) => m(y, this).tickets.hides(e));
 		} catch (t) {
-			m(mr, this).failed(t), !m(S, this).works && r === m(ii, this) && this.fresh(!0);
-			for (let n of e) p(C, this, mi).call(this, t, n);
+			m(gr, this).failed(t), !m(b, this).works && r === m(oi, this) && this.fresh(!0);
+			for (let n of e) p(x, this, gi).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) m(hr, this).delete(t);
+			for (let t of e) m(_r, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== m(ri, this) && (h(ri, this, e), this.showAll());
+		e !== m(ai, this) && (h(ai, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of m(x, this).values()) e.likes && p(C, this, hi).call(this, e, e.likes);
+		for (let e of m(hr, this).values()) e.likes && p(x, this, _i).call(this, e, e.likes);
 	}
 };
-function oi(e) {
-	let { tickets: t } = m(b, this), n = m(x, this).get(e);
-	if ((t.hides(e) || t.of(e) !== m(ei, this).get(e)) && m(_r, this).delete(e), n) {
-		t.hides(e) && (n.cutOff = !0, n.likes && p(C, this, hi).call(this, n, n.likes));
-		for (let r of [...n.followers]) t.hides(e) ? ea(r, t.errorOf(e), e) : r.told.delete(e);
-		m(S, this).update();
-	}
+function ci(e) {
+	let { tickets: t } = m(y, this), n = m(hr, this).get(e);
+	if ((t.hides(e) || t.of(e, "see") !== m(ni, this).get(e)) && m(ti, this).delete(e), !n) return;
+	t.hides(e) && (n.cutOff = !0, n.likes && p(x, this, _i).call(this, n, n.likes));
+	let r = t.errorOf(e, "see");
+	for (let t of [...n.followers]) r ? na(t, r, e) : t.told.delete(e);
+	m(b, this).update();
 }
-function si() {
-	let e = !m(S, this).opened;
-	p(C, this, ci).call(this), p(C, this, fi).call(this, () => e);
+function li() {
+	let e = !m(b, this).opened;
+	p(x, this, ui).call(this), p(x, this, mi).call(this, () => e);
 }
-function ci() {
-	let { opened: e } = m(S, this), t = new Set([...m(gr, this)].map(({ id: e }) => e)), n = p(C, this, di).call(this, _i), r = m(b, this).streamable(function(e, t) {
+function ui() {
+	let { opened: e } = m(b, this), t = new Set([...m(ei, this)].map(({ id: e }) => e)), n = p(x, this, pi).call(this, ta), r = m(y, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => m(_r, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => m(ti, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !m(_r, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < m(ti, this)) return p(C, this, li).call(this, Math.min(m(ti, this) - Date.now(), pr));
-		h(ti, this, Date.now() + pr);
+		if (!r.some((e) => !m(ti, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < m(ri, this)) return p(x, this, di).call(this, Math.min(m(ri, this) - Date.now(), mr));
+		h(ri, this, Date.now() + mr);
 	}
-	h(_r, this, new Set(r)), m(S, this).open();
-}
-function li(e) {
-	m(S, this).opened && (m(ni, this) ?? h(ni, this, setTimeout(() => {
-		h(ni, this, void 0), p(C, this, ci).call(this);
-	}, e)));
-}
-function ui() {
-	return p(C, this, di).call(this, (e) => _i(e) || gi(e)).length > 0;
+	h(ti, this, new Set(r)), m(b, this).open();
 }
 function di(e) {
-	return [...m(x, this)].flatMap(([t, n]) => !m(b, this).tickets.hides(t) && e(n, t) ? [t] : []);
+	m(b, this).opened && (m(ii, this) ?? h(ii, this, setTimeout(() => {
+		h(ii, this, void 0), p(x, this, ui).call(this);
+	}, e)));
 }
-function fi(e) {
-	let t = p(C, this, di).call(this, (t, n) => !m(hr, this).has(n) && (gi(t) || _i(t) && e(n)));
-	this.read(t, m(S, this).works && t.some((e) => m(_r, this).has(e)));
+function fi() {
+	return p(x, this, pi).call(this, (e) => ta(e) || ea(e)).length > 0;
 }
-function pi({ videos: e, stale: t = m(ri, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && m(S, this).works ? m(ri, this) : t, n);
+function pi(e) {
+	return [...m(hr, this)].flatMap(([t, n]) => !m(y, this).tickets.hides(t) && e(n, t) ? [t] : []);
+}
+function mi(e) {
+	let t = p(x, this, pi).call(this, (t, n) => !m(_r, this).has(n) && (ea(t) || ta(t) && e(n)));
+	this.read(t, m(b, this).works && t.some((e) => m(ti, this).has(e)));
+}
+function hi({ videos: e, stale: t = m(ai, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && m(b, this).works ? m(ai, this) : t, n);
 	for (let t of e) {
-		let e = m(x, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), e.cutOff &&= m(b, this).tickets.hides(t.id), p(C, this, hi).call(this, e, t));
+		let e = m(hr, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), e.cutOff &&= m(y, this).tickets.hides(t.id), p(x, this, _i).call(this, e, t));
 	}
 }
-function mi(e, t) {
-	let n = m(x, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) ea(r, e, t);
+function gi(e, t) {
+	let n = m(hr, this).get(t);
+	if (n && !n.likes && !m(y, this).tickets.hides(t)) for (let r of [...n.followers]) na(r, e, t);
 }
-function hi(e, t) {
+function _i(e, t) {
 	let n = this.shown({
 		...t,
-		stale: m(ri, this) || !!e.cutOff
+		stale: m(ai, this) || !!e.cutOff
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var gi = ({ likes: e, cutOff: t }) => !e || !!t, _i = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function ea({ failed: e, told: t }, n, r) {
+var ea = ({ likes: e, cutOff: t }) => !e || !!t, ta = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function na({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ta = ({ from: e, to: t }) => e || t ? "now" : "both", na = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
-function ra(e) {
+var ra = ({ from: e, to: t }) => e || t ? "now" : "both", ia = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
+function aa(e) {
 	if (!("videos" in e)) return e;
 	let { as_of: t, stale: n, ...r } = e;
 	return {
@@ -500,239 +501,295 @@ function ra(e) {
 	};
 }
 // client/src/requests.ts
-var ia = 1e4, aa = 35e3;
-async function oa(e, t, n) {
+var oa = 1e4, sa = 35e3;
+async function ca(e, t, n) {
 	let r = (t.method ?? "GET") === "GET", i;
 	try {
 		let a = n ? { authorization: `Bearer ${n}` } : {};
 		i = await fetch(e, {
 			...t,
 			headers: a,
-			signal: AbortSignal.timeout?.(r ? ia : aa)
+			signal: AbortSignal.timeout?.(r ? oa : sa)
 		});
 	} catch {
 		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`, n = globalThis.location?.protocol === "file:" ? "a file: serve this page over HTTP" : `this page's origin (${t})`;
-		throw new A("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow ${n}`, 0);
+		throw new E("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow ${n}`, 0);
 	}
 	let { ok: a, status: o } = i, s = await i.json().catch(() => void 0);
 	if (a && s) return s;
 	let c = o >= 400 && o < 500 && o !== 408 && o !== 429;
-	throw new A(s?.refused ? "ticket" : "failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : et(i), o);
+	throw new E(s?.refused ? "ticket" : "failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : _e(i), o);
 }
-var sa = (e) => String(e).replace(/\/+$/, ""), ca = (e) => `/likes/${encodeURIComponent(e)}`, 
+var la = (e) => new Promise((t, n) => {
+	let r = setTimeout(n, oa, "the function did not answer in time");
+	(async () => e())().then(t, n).finally(() => clearTimeout(r));
+}), ua = (e) => String(e).replace(/\/+$/, ""), da = (e) => `/likes/${encodeURIComponent(e)}`, fa = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
 // client/src/tickets.ts
-la = (e) => Number.parseInt(e, 10) || 1e400, ua = /* @__PURE__ */ new WeakMap(), da = /* @__PURE__ */ new WeakMap(), fa = /* @__PURE__ */ new WeakSet(), pa = class {
+pa = [
+	"see",
+	"like",
+	"hearts"
+], ma = {
+	see: /^[\dsh]/,
+	like: /^[\dlm]/,
+	hearts: /^h/
+}, ha = (e, t) => ma[t].test(e), ga = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), _a = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, eo = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakSet(), no = class {
 	constructor() {
-		v(this, fa), f(this, ua, /* @__PURE__ */ new Map()), f(this, da, /* @__PURE__ */ new Set());
+		v(this, to), T(this, "videos", /* @__PURE__ */ new Map()), f(this, eo, /* @__PURE__ */ new Set()), T(this, "renewal", void 0);
+	}
+	askAgain() {
+		for (let { needs: e } of this.videos.values()) for (let t of e.values()) t.state === "denied" && (t.state = "unmet");
+		this.renewal?.plan();
 	}
 	offer(e, t) {
-		if (!(t = t?.trim())) return;
-		let n = p(fa, this, ma).call(this, e);
-		n.bad.has(t) || n.good.includes(t) || (n.good = [t, ...n.good].sort((e, t) => la(t) - la(e) || 0), n.error && (n.error = void 0, n.hidden = !1, p(fa, this, ha).call(this, e)));
+		let n = t?.trim();
+		if (!n) return;
+		if (!ga(n)) return o("warn", `like counter: a ticket is ignored, since it lacks the form EXPIRY.MAC: ${n.slice(0, 20)}…`);
+		let r = p(to, this, ro).call(this, e);
+		if (r.bad.has(n) || r.good.includes(n)) return;
+		r.good = [n, ...r.good].sort((e, t) => _a(t) - _a(e) || 0), this.renewal?.plan();
+		let i = [...r.needs.keys()].filter((t) => this.of(e, t));
+		for (let e of i) r.needs.delete(e);
+		i.length > 0 && this.tell(e);
 	}
-	of(e) {
-		return m(ua, this).get(e)?.good[0];
+	of(e, t) {
+		return this.videos.get(e)?.good.find((e) => ha(e, t));
 	}
 	refuse(e, t, n, r) {
-		let i = p(fa, this, ma).call(this, e);
-		i.bad.add(t), i.good = i.good.filter((e) => e !== t), i.good.length === 0 && (i.error ??= new A("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${n}`, void 0, 403), i.hidden ||= r), p(fa, this, ha).call(this, e);
+		let i = p(to, this, ro).call(this, e);
+		if (i.bad.add(n), i.good = i.good.filter((e) => e !== n), !this.of(e, t) && !i.needs.has(t)) {
+			let a = new E("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
+			i.needs.set(t, {
+				error: a,
+				state: this.renewal ? "asked" : "unmet"
+			}), this.renewal?.refused(i, n);
+		}
+		this.tell(e);
 	}
-	errorOf(e) {
-		return m(ua, this).get(e)?.error;
+	async spend(e, t, n, r) {
+		let a = this.of(e, t);
+		try {
+			if (!this.lackOf(e, t)) return await n(a);
+		} catch (n) {
+			if (!i(n)) throw n;
+			this.refuse(e, t, a, n.message.replace("like counter: ", ""));
+		}
+		let o = this.lackOf(e, t);
+		throw o && (!r || this.denies(e, t)) ? o : new E("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
+	}
+	retry(e, t) {
+		this.videos.get(e)?.needs.delete(t);
+	}
+	lackOf(e, t) {
+		return this.videos.get(e)?.needs.get(t)?.error;
+	}
+	denies(e, t) {
+		return this.videos.get(e)?.needs.get(t)?.state === "denied";
+	}
+	errorOf(e, ...t) {
+		return t.map((t) => this.videos.get(e)?.needs.get(t)).find((e) => e && e.state !== "asked")?.error;
 	}
 	hides(e) {
-		return !!m(ua, this).get(e)?.hidden;
+		return !!this.lackOf(e, "see");
+	}
+	keep(e, t) {
+		let [n, r] = [p(to, this, ro).call(this, e), () => t?.()];
+		return n.users.add(r), this.renewal?.plan(), () => {
+			n.users.delete(r) && (n.users.size + n.good.length + n.bad.size === 0 && this.videos.delete(e), this.renewal?.plan());
+		};
 	}
 	listen(e) {
-		return m(da, this).add(e), () => void m(da, this).delete(e);
+		return m(eo, this).add(e), () => void m(eo, this).delete(e);
+	}
+	tell(e) {
+		for (let t of [...m(eo, this), ...p(to, this, ro).call(this, e).users]) t(e);
 	}
 };
-function ma(e) {
-	let t = m(ua, this).get(e) ?? {
+function ro(e) {
+	let t = this.videos.get(e) ?? {
 		good: [],
-		bad: /* @__PURE__ */ new Set()
+		bad: /* @__PURE__ */ new Set(),
+		needs: /* @__PURE__ */ new Map(),
+		users: /* @__PURE__ */ new Set()
 	};
-	return m(ua, this).set(e, t), t;
-}
-function ha(e) {
-	for (let t of [...m(da, this)]) t(e);
+	return this.videos.set(e, t), t;
 }
 // client/src/gateway.ts
-var ga = (e) => ({
+var io = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
 });
-async function _a(e) {
+async function ao(e) {
 	let { detail: t, refused: n } = await e.json().catch(() => ({}));
 	return Object.assign(Error(`like counter: ${t ?? `the gateway answered ${e.status}`}`, { cause: e }), {
 		detail: t,
 		refused: n
 	});
 }
-var eo = (e) => e.toISOString?.() ?? String(e), to = /* @__PURE__ */ new WeakMap(), no = /* @__PURE__ */ new WeakMap(), ro = /* @__PURE__ */ new WeakMap(), io = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), ao = class {
+var oo = (e) => e.toISOString?.() ?? String(e), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), lo = /* @__PURE__ */ new WeakMap(), uo = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakSet(), fo = class {
 	constructor(e = "", t = 200, n) {
-		v(this, w), O(this, "tickets", new pa()), f(this, to, void 0), f(this, no, void 0), f(this, ro, void 0), f(this, io, (e) => this.tickets.of(e)), h(to, this, sa(e)), h(no, this, t), h(ro, this, n);
+		v(this, S), T(this, "tickets", new no()), f(this, so, void 0), f(this, co, void 0), f(this, lo, void 0), f(this, uo, (e) => this.tickets.of(e, "see")), h(so, this, ua(e)), h(co, this, t), h(lo, this, n);
 	}
 	setTicket(e, t) {
 		this.tickets.offer(String(e), t);
 	}
 	async counts(e, t = g) {
-		let n = st(e, t), r = await p(w, this, oo).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
-		for (let e of n) i.has(e) || t(this.tickets.errorOf(e) ?? ot(e, "the gateway left it out; it may be older than this client"), e);
+		let n = ot(e, t), r = await p(S, this, po).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
+		for (let e of n) i.has(e) || t(this.tickets.lackOf(e, "see") ?? at(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ga(r)
+			...io(r)
 		};
 	}
 	async history(e, t = {}) {
-		st([e], g);
+		ot([e], g);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return p(w, this, so).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return p(S, this, mo).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
 			tz: a,
-			ticket: m(io, this).call(this, String(e))
+			ticket: m(uo, this).call(this, String(e))
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return st([e], g), p(w, this, so).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return ot([e], g), p(S, this, mo).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r,
-			ticket: m(io, this).call(this, String(e))
+			ticket: m(uo, this).call(this, String(e))
 		});
 	}
 	async trending(e = {}) {
-		return ra(await p(w, this, so).call(this, "videos/trending", {
+		return aa(await p(S, this, mo).call(this, "videos/trending", {
 			...e,
-			window: na(e),
-			of: ta(e)
+			window: ia(e),
+			of: ra(e)
 		}));
 	}
 	async totals(e, t) {
-		let n = await p(w, this, oo).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
+		let n = await p(S, this, po).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ga(n)
+			...io(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return p(w, this, co).call(this, `${t}/stream?${ft(e, m(io, this))}&heartbeat=1`);
+		return p(S, this, ho).call(this, `${t}/stream?${dt(e, m(uo, this))}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return p(w, this, co).call(this, "videos/trending/stream", {
-			window: na(e),
+		return p(S, this, ho).call(this, "videos/trending/stream", {
+			window: ia(e),
 			limit: t,
 			tz: n,
 			from: r,
 			to: i,
 			prefix: a,
-			of: ta(e),
+			of: ra(e),
 			heartbeat: 1
 		});
 	}
 	groups(e) {
-		return ut(e, m(no, this), m(io, this));
+		return lt(e, m(co, this), m(uo, this));
 	}
 };
-async function oo(e, t, n = "") {
+async function po(e, t, n = "") {
 	let r = [];
 	for (let i of this.groups(t.filter((e) => !this.tickets.hides(e)))) {
-		let t = new Map(i.map((e) => [e, m(io, this).call(this, e)]));
+		let t = new Map(i.map((e) => [e, m(uo, this).call(this, e)]));
 		try {
-			r.push(await p(w, this, so).call(this, `${e}?${ft(i, m(io, this))}${n}`));
+			r.push(await p(S, this, mo).call(this, `${e}?${dt(i, m(uo, this))}${n}`));
 		} catch (a) {
 			let { detail: o, refused: s = [] } = a, c = s.filter((e) => t.has(e));
 			if (c.length === 0) throw a;
-			for (let e of c) this.tickets.refuse(e, t.get(e), e === s[0] ? o : "it is missing, wrong or expired", !0);
-			r.push(...await p(w, this, oo).call(this, e, i, n));
+			for (let e of c) this.tickets.refuse(e, "see", t.get(e), e === s[0] ? o : "it is missing, wrong or expired");
+			r.push(...await p(S, this, po).call(this, e, i, n));
 		}
 	}
 	return r;
 }
-async function so(e, t) {
-	let n = m(ro, this), r = {
+async function mo(e, t) {
+	let n = m(lo, this), r = {
 		...c(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ia)
-	}, i = await fetch(p(w, this, co).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(oa)
+	}, i = await fetch(p(S, this, ho).call(this, e, t), r);
 	if (i.ok) return pt(i);
-	throw await _a(i);
+	throw await ao(i);
 }
-function co(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, eo(t)]]);
-	return `${m(to, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function ho(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, oo(t)]]);
+	return `${m(so, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var lo = 1e3, uo = /* @__PURE__ */ new WeakMap(), fo = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), po = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), mo = class {
+var go = 1e3, _o = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakMap(), ts = /* @__PURE__ */ new WeakMap(), ns = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), rs = class {
 	constructor(e) {
-		v(this, D), f(this, uo, void 0), f(this, fo, /* @__PURE__ */ new Set()), f(this, T, new ur({
-			wanted: () => m(fo, this).size > 0,
-			begin: () => p(D, this, ho).call(this),
-			end: () => p(D, this, go).call(this),
-			url: () => m(uo, this).url,
+		v(this, w), f(this, _o, void 0), f(this, es, /* @__PURE__ */ new Set()), f(this, ts, new dr({
+			wanted: () => m(es, this).size > 0,
+			begin: () => p(w, this, is).call(this),
+			end: () => p(w, this, as).call(this),
+			url: () => m(_o, this).url,
 			events: {
-				feed_state: ({ stale: e }) => p(D, this, ts).call(this, e),
-				trending: (e) => p(D, this, es).call(this, e)
+				feed_state: ({ stale: e }) => p(w, this, cs).call(this, e),
+				trending: (e) => p(w, this, ss).call(this, e)
 			},
-			silent: () => p(D, this, ts).call(this, !0),
-			poll: () => void p(D, this, _o).call(this),
+			silent: () => p(w, this, cs).call(this, !0),
+			poll: () => void p(w, this, os).call(this),
 			lowPriority: !0
-		})), f(this, po, new rt()), f(this, E, void 0), h(uo, this, e);
+		})), f(this, ns, new nt()), f(this, C, void 0), h(_o, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return m(E, this) && t(m(E, this)), m(fo, this).add(t), m(T, this).update(), () => {
-			m(fo, this).delete(t), m(T, this).update();
+		return m(C, this) && t(m(C, this)), m(es, this).add(t), m(ts, this).update(), () => {
+			m(es, this).delete(t), m(ts, this).update();
 		};
 	}
 };
-function ho() {
-	m(T, this).opened || m(T, this).pollLater(m(T, this).open() ? lo : 0);
+function is() {
+	m(ts, this).opened || m(ts, this).pollLater(m(ts, this).open() ? go : 0);
 }
-function go() {
-	m(fo, this).size === 0 && h(E, this, void 0);
+function as() {
+	m(es, this).size === 0 && h(C, this, void 0);
 }
-async function _o() {
-	if (m(T, this).works && m(E, this) || m(po, this).waits) return;
-	let e = m(E, this);
+async function os() {
+	if (m(ts, this).works && m(C, this) || m(ns, this).waits) return;
+	let e = m(C, this);
 	try {
-		let t = await m(uo, this).request();
-		m(po, this).worked(), m(T, this).opened && (!m(T, this).works || m(E, this) === e) && p(D, this, ns).call(this, t);
+		let t = await m(_o, this).request();
+		m(ns, this).worked(), m(ts, this).opened && (!m(ts, this).works || m(C, this) === e) && p(w, this, ls).call(this, t);
 	} catch (e) {
-		m(po, this).failed(e);
+		m(ns, this).failed(e);
 		let { cause: t, message: n } = e;
 		[
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0) && o("error", n), m(T, this).works || p(D, this, ts).call(this, !0);
+		].includes(t?.status ?? 0) && o("error", n), m(ts, this).works || p(w, this, cs).call(this, !0);
 	}
 }
-function es(e) {
-	p(D, this, ns).call(this, ra(e));
+function ss(e) {
+	p(w, this, ls).call(this, aa(e));
 }
-function ts(e) {
-	m(E, this) && p(D, this, ns).call(this, {
-		...m(E, this),
+function cs(e) {
+	m(C, this) && p(w, this, ls).call(this, {
+		...m(C, this),
 		stale: e
 	});
 }
-function ns({ now: e, last: t, stale: n }) {
+function ls({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(m(E, this))) {
-		h(E, this, r);
-		for (let e of [...m(fo, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(m(C, this))) {
+		h(C, this, r);
+		for (let e of [...m(es, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var rs = {
+var us = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -745,7 +802,7 @@ var rs = {
 			windows: n
 		}]
 	})
-}, is = ({ id: e, total: t, windows: n }) => ({
+}, ds = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -753,16 +810,16 @@ var rs = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), ss = class extends ai {
+}), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = class extends si {
 	constructor(...e) {
-		super(...e), f(this, as, -1e400), f(this, os, void 0);
+		super(...e), f(this, fs, -1e400), f(this, ps, void 0);
 	}
 	fresh(e, t) {
-		!e && t && h(as, this, Math.max(m(as, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && h(fs, this, Math.max(m(fs, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + m(as, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + m(fs, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -772,56 +829,56 @@ var rs = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (m(os, this) ?? h(os, this, setTimeout(() => {
-			h(os, this, void 0), this.showAll();
+		return Number.isFinite(r) && (m(ps, this) ?? h(ps, this, setTimeout(() => {
+			h(ps, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(m(os, this)), h(os, this, void 0);
+		super.end(), clearTimeout(m(ps, this)), h(ps, this, void 0);
 	}
 }, 
 // client/src/index.ts
-cs = (e) => console.error(e), ls = ({ totals: e, ...t }) => ({
+hs = (e) => console.error(e), gs = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), us = /* @__PURE__ */ new WeakMap(), ds = /* @__PURE__ */ new WeakMap(), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = /* @__PURE__ */ new WeakSet(), hs = class extends ao {
+}), _s = /* @__PURE__ */ new WeakMap(), ec = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), rc = /* @__PURE__ */ new WeakSet(), ic = class extends fo {
 	constructor(...e) {
-		super(...e), v(this, ms), f(this, us, new ss({
-			counts: (e, t) => p(ms, this, gs).call(this, e, t),
+		super(...e), v(this, rc), f(this, _s, new ms({
+			counts: (e, t) => p(rc, this, ac).call(this, e, t),
 			cachedFor: 0,
 			tickets: this.tickets,
-			events: rs,
+			events: us,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), f(this, ds, new ai({
-			counts: (e, t, n) => p(ms, this, _s).call(this, e, t, n),
+		})), f(this, ec, new si({
+			counts: (e, t, n) => p(rc, this, oc).call(this, e, t, n),
 			cachedFor: 5e3,
 			tickets: this.tickets,
 			events: {
-				...rs,
-				totals: ls
+				...us,
+				totals: gs
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => m(fs, this) ? this.stream(e, "totals") : this.stream(e)
-		})), f(this, fs, !0), f(this, ps, /* @__PURE__ */ new Map());
+			url: (e) => m(tc, this) ? this.stream(e, "totals") : this.stream(e)
+		})), f(this, tc, !0), f(this, nc, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = cs) {
-		return m(us, this).follow(e, t, n);
+	follow(e, t, n = hs) {
+		return m(_s, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = cs, { live: r = !0 } = {}) {
-		return m(ds, this).follow(e, t, n, r);
+	followTotals(e, t, n = hs, { live: r = !0 } = {}) {
+		return m(ec, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return m(ds, this).read([String(e)], !0);
+		return m(ec, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [m(us, this), m(ds, this)].map((t) => t.prefer(String(e)));
+		let t = [m(_s, this), m(ec, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -829,44 +886,44 @@ cs = (e) => console.error(e), ls = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = m(ps, this).get(n) ?? new mo(i);
-		return m(ps, this).set(n, a), a.follow(t);
+		}, a = m(nc, this).get(n) ?? new rs(i);
+		return m(nc, this).set(n, a), a.follow(t);
 	}
 };
-async function gs(e, t) {
+async function ac(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(is)
+		videos: n.videos.map(ds)
 	};
 }
-async function _s(e, t, n) {
+async function oc(e, t, n) {
 	try {
-		if (m(fs, this)) return ls(await this.totals(e, n));
+		if (m(tc, this)) return gs(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await p(ms, this, gs).call(this, e, t);
-	return h(fs, this, !1), r;
+	let r = await p(rc, this, ac).call(this, e, t);
+	return h(tc, this, !1), r;
 }
 // client/src/counters.ts
-var n = globalThis, ec = n[Symbol.for("like-counter 2")] ??= /* @__PURE__ */ new Map();
-function tc(e) {
-	let t = sa(e), n = ec.get(t) ?? new hs(t);
-	return ec.set(t, n), n;
+var n = globalThis, sc = n[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
+function cc(e) {
+	let t = ua(e), n = sc.get(t) ?? new ic(t);
+	return sc.set(t, n), n;
 }
 // client/src/no-gateway.ts
-var nc = (e) => [
+var lc = (e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e), rc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
-// client/src/like-counter-element.ts
-ic, ac = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", oc = ({ cause: e, name: t }) => e instanceof Response ? nc(e.status) : t !== "Error", sc = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakSet(), r = class extends s {
+].includes(e), uc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+// client/src/video-element.ts
+dc = /* @__PURE__ */ new WeakMap(), fc = class extends s {
 	constructor(...e) {
-		super(...e), v(this, k), f(this, sc, void 0), f(this, cc, {}), f(this, lc, {}), f(this, uc, void 0), f(this, dc, void 0);
+		super(...e), f(this, dc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
@@ -886,54 +943,64 @@ ic, ac = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 	set gateway(e) {
 		d(this, "gateway", e);
 	}
+	get videoId() {
+		let e = this.video || void 0;
+		return e === String(m(dc, this)) ? m(dc, this) ?? e : e;
+	}
+}, 
+// client/src/like-counter-element.ts
+pc, mc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", hc = ({ cause: e, name: t }) => e instanceof Response ? lc(e.status) : t !== "Error", gc = /* @__PURE__ */ new WeakMap(), _c = /* @__PURE__ */ new WeakMap(), el = /* @__PURE__ */ new WeakMap(), tl = /* @__PURE__ */ new WeakMap(), nl = /* @__PURE__ */ new WeakSet(), r = class extends fc {
+	constructor(...e) {
+		super(...e), v(this, nl), f(this, gc, void 0), f(this, _c, {}), f(this, el, {}), f(this, tl, void 0);
+	}
 	connectedCallback() {
 		re(this, [
 			"video",
 			"ticket",
 			"gateway"
-		]), this.shadowRoot || l(this, ac, ne(), te("span", "count"), document.createElement("i")), p(k, this, fc).call(this);
+		]), this.shadowRoot || l(this, mc, ne(), u("span", "count"), document.createElement("i")), p(nl, this, rl).call(this);
 	}
 	disconnectedCallback() {
-		m(sc, this)?.call(this), h(sc, this, void 0);
+		m(gc, this)?.call(this), h(gc, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && h(uc, this, se(n)), m(sc, this) && (e === "video" || e === "gateway" || e === "live" ? p(k, this, fc).call(this) : e === "ticket" ? p(k, this, pc).call(this) : n !== t && p(k, this, mc).call(this, m(lc, this)));
+		e === "total" && h(tl, this, oe(n)), m(gc, this) && (e === "video" || e === "gateway" || e === "live" ? p(nl, this, rl).call(this) : e === "ticket" ? p(nl, this, il).call(this) : n !== t && p(nl, this, al).call(this, m(el, this)));
 	}
 };
-function fc() {
-	m(sc, this)?.call(this);
-	let e = ie(this, m(dc, this)), t = sa(this.gateway ?? ic.gatewayOf(this)), n = tc(t), r = m(cc, this);
-	h(cc, this, {
+function rl() {
+	m(gc, this)?.call(this);
+	let e = this.videoId, t = ua(this.gateway ?? pc.gatewayOf(this)), n = cc(t), r = m(_c, this);
+	h(_c, this, {
 		id: e,
 		counter: n
-	}), p(k, this, pc).call(this), r.id !== void 0 && e !== r.id && h(uc, this, void 0), p(k, this, mc).call(this, e === r.id && n === r.counter ? m(lc, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => p(k, this, mc).call(this, e), (e) => {
-		p(k, this, mc).call(this, {
-			...m(lc, this),
-			stale: (m(lc, this).total ?? m(uc, this)) !== void 0,
+	}), p(nl, this, il).call(this), r.id !== void 0 && e !== r.id && h(tl, this, void 0), p(nl, this, al).call(this, e === r.id && n === r.counter ? m(el, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => p(nl, this, al).call(this, e), (e) => {
+		p(nl, this, al).call(this, {
+			...m(el, this),
+			stale: (m(el, this).total ?? m(tl, this)) !== void 0,
 			error: e
-		}), me(this, e, oc(e) ? rc(t) : void 0);
-	}, { live: !oe(this, "live") }), a = e === void 0 ? void 0 : fe(this, () => n.prefer(e));
-	h(sc, this, () => {
+		}), pe(this, e, hc(e) ? uc(t) : void 0);
+	}, { live: !ae(this, "live") }), a = e === void 0 ? void 0 : de(this, () => n.prefer(e));
+	h(gc, this, () => {
 		i(), a?.();
 	});
 }
-function pc() {
+function il() {
 	queueMicrotask(() => {
-		let { id: e, counter: t } = m(cc, this);
+		let { id: e, counter: t } = m(_c, this);
 		e !== void 0 && t.setTicket(e, this.ticket);
 	});
 }
-function mc(e) {
-	pe(this, e.error, m(lc, this).error);
-	let { total: t = m(uc, this), stale: n, error: r } = h(lc, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
-	i.textContent = le(this, t), a.textContent = t === void 0 ? "" : ` ${p(k, this, hc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), d(this, "error", r?.message);
+function al(e) {
+	fe(this, e.error, m(el, this).error);
+	let { total: t = m(tl, this), stale: n, error: r } = h(el, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = ce(this, t), a.textContent = t === void 0 ? "" : ` ${p(nl, this, ol).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), d(this, "error", r?.message);
 }
-function hc(e) {
+function ol(e) {
 	let t = this.getAttribute("label");
-	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ce(this)).select(e)}`) ?? t;
+	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(se(this)).select(e)}`) ?? t;
 }
-ic = r, O(r, "observedAttributes", [
+pc = r, T(r, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -949,232 +1016,326 @@ ic = r, O(r, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), O(r, "gatewayOf", () => ""), r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", r);
-var gc = 6e4, _c = 5e3, el = {
+]), T(r, "gatewayOf", () => "");
+// client/src/renewal.ts
+function sl(e, t) {
+	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : cc(String(e));
+	n.renewal = new ru(n, t), n.askAgain();
+}
+var cl = 50, ll = 3e5, ul = 1e4, dl = {
+	first: 1e3,
+	last: 6e4
+}, fl = /* @__PURE__ */ new WeakMap(), pl = /* @__PURE__ */ new WeakMap(), ml = /* @__PURE__ */ new WeakMap(), hl = /* @__PURE__ */ new WeakMap(), gl = /* @__PURE__ */ new WeakMap(), _l = /* @__PURE__ */ new WeakMap(), eu = /* @__PURE__ */ new WeakMap(), tu = /* @__PURE__ */ new WeakMap(), nu = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), ru = class {
+	constructor(e, t) {
+		v(this, D), f(this, fl, void 0), f(this, pl, void 0), f(this, ml, /* @__PURE__ */ new WeakMap()), f(this, hl, .2 + .8 * Math.random()), f(this, gl, 0), f(this, _l, 0), f(this, eu, !1), f(this, tu, !1), f(this, nu, void 0), h(fl, this, e), h(pl, this, t), _ && (_.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
+			h(_l, this, 0);
+			for (let t of e.videos.values()) p(D, this, su).call(this, t).notBefore = 0;
+			this.plan();
+		}));
+	}
+	refused(e, t) {
+		let n = p(D, this, su).call(this, e);
+		Date.now() - n.answered < ul ? p(D, this, uu).call(this, n) : n.failures = 0, t && _a(t) < 1e400 && h(gl, this, Math.max(m(gl, this), _a(t))), this.plan();
+	}
+	plan() {
+		m(tu, this) || (h(tu, this, !0), p(D, this, iu).call(this, cl));
+	}
+};
+function iu(e) {
+	clearTimeout(m(nu, this)), e < 1e400 && h(nu, this, setTimeout(() => p(D, this, au).call(this), Math.min(e, dl.last)));
+}
+function au() {
+	if (h(tu, this, !1), m(eu, this) || m(fl, this).renewal !== this) return;
+	let e = Date.now(), t = [...m(fl, this).videos].filter(([, e]) => e.users.size > 0 && !fu(e)), n = t.reduce((e, [, t]) => Math.min(e, p(D, this, ou).call(this, t)), 1e400);
+	if (n > e) return p(D, this, iu).call(this, n - e);
+	let r = Math.max(e, m(gl, this)) + ll;
+	h(gl, this, 0), p(D, this, cu).call(this, t.filter(([, e]) => du(e).length > 0 || p(D, this, su).call(this, e).expiry <= r));
+}
+function ou(e) {
+	let [t, { notBefore: n, ahead: r }] = [du(e), p(D, this, su).call(this, e)];
+	return _?.hidden && t.every((e) => e === "see") ? 1e400 : Math.max(m(_l, this), n, t.length > 0 ? 0 : r);
+}
+function su(e) {
+	let t = m(ml, this).get(e) ?? {
+		expiry: 0,
+		ahead: 1e400,
+		notBefore: 0,
+		answered: -1e400,
+		failures: 0
+	};
+	m(ml, this).set(e, t);
+	let n = pa.flatMap((t) => e.good.find((e) => ha(e, t)) ?? []), r = n.length > 0 ? Math.min(...n.map(_a)) : 0;
+	if (r === t.expiry) return t;
+	let i = r - Date.now();
+	return Object.assign(t, {
+		expiry: r,
+		ahead: i > ul ? r - m(hl, this) * Math.min(i / 4, ll) : 1e400
+	});
+}
+async function cu(e) {
+	h(eu, this, !0);
+	let t = await la(() => m(pl, this).call(this, e.map(([e]) => e))).then(mu).catch((e) => {
+		o("warn", `like counter: no new tickets: ${String(e)}`);
+	});
+	h(_l, this, 0);
+	for (let [n, r] of e) {
+		let e = p(D, this, su).call(this, r), i = t ? [t.get(n) || []].flat().map((e) => String(e).trim()) : void 0;
+		p(D, this, lu).call(this, n, r, i) ? Object.assign(e, {
+			ahead: 1e400,
+			notBefore: 0,
+			answered: i.length > 0 ? Date.now() : -1e400
+		}) : p(D, this, uu).call(this, e), t || h(_l, this, Math.max(m(_l, this), e.notBefore));
+	}
+	h(eu, this, !1), this.plan();
+}
+function lu(e, t, n) {
+	for (let r of n ?? []) {
+		if (m(fl, this).offer(e, r), t.good.includes(r)) for (let e of t.good) pu(r, e) && t.bad.add(e);
+		t.good = t.good.filter((e) => !t.bad.has(e));
+	}
+	let r = !!n?.every(ga);
+	for (let e of du(t)) t.needs.get(e).state = r && !n.some((t) => ha(t, e)) ? "denied" : "unmet";
+	return t.needs.size > 0 && m(fl, this).tell(e), r && du(t).length === 0;
+}
+function uu(e) {
+	e.notBefore = Date.now() + Math.min(dl.first * 2 ** e.failures++, dl.last) * (1 + m(hl, this) / 2);
+}
+var du = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), fu = (e) => e.needs.size > 0 && e.good.length + du(e).length === 0, pu = (e, t) => _a(t) < _a(e) && pa.every((n) => ha(e, n) || !ha(t, n));
+function mu(e) {
+	if (Object.prototype.toString.call(e) !== "[object Object]") throw Error("the function must return an object with tickets by id");
+	return new Map(Object.entries(e));
+}
+r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", r);
+var hu = 6e4, gu = 5e3, _u = {
 	first: 500,
 	last: 3e4
-}, tl = 6e4, nl = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), rl = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), ol = /* @__PURE__ */ new WeakMap(), sl = /* @__PURE__ */ new WeakMap(), cl = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakMap(), fl = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), pl = class e {
+}, ed = 3e3, td = 6e4, nd = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), rd = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), hd = class e {
 	constructor(e) {
-		v(this, z), f(this, nl, void 0), f(this, j, void 0), f(this, M, void 0), f(this, N, 0), f(this, P, "idle"), f(this, rl, void 0), f(this, F, void 0), f(this, il, void 0), f(this, al, void 0), f(this, I, []), f(this, ol, 0), f(this, sl, 0), f(this, cl, !1), f(this, ll, 0), f(this, L, 0), f(this, ul, 0), f(this, R, []), f(this, dl, void 0), f(this, fl, void 0), h(nl, this, e);
+		v(this, F), f(this, nd, void 0), f(this, O, void 0), f(this, k, void 0), f(this, A, 0), f(this, j, "idle"), f(this, rd, void 0), f(this, M, void 0), f(this, id, void 0), f(this, ad, void 0), f(this, N, []), f(this, od, 0), f(this, sd, 0), f(this, cd, !1), f(this, ld, 1e400), f(this, ud, 0), f(this, P, 0), f(this, dd, 0), f(this, fd, []), f(this, pd, void 0), f(this, md, void 0), h(nd, this, e);
 	}
 	get liked() {
-		return m(P, this) === "await" ? m(rl, this).liked : m(P, this) === "write" ? m(M, this).liked : m(j, this);
+		return m(j, this) === "await" ? m(rd, this).liked : m(j, this) === "write" ? m(k, this).liked : m(O, this);
 	}
 	get pending() {
-		return m(P, this) !== "idle";
+		return m(j, this) !== "idle";
 	}
 	get unsent() {
-		return m(P, this) === "write" && m(M, this).until ? m(M, this) : void 0;
+		return m(j, this) === "write" && m(k, this).until ? m(k, this) : void 0;
 	}
 	get trace() {
 		return {
-			at: m(N, this),
+			at: m(A, this),
 			liked: this.liked,
-			receipts: m(I, this),
-			unanswered: m(P, this) === "write" || m(P, this) === "await"
+			receipts: m(N, this),
+			unanswered: m(j, this) === "write" || m(j, this) === "await"
 		};
 	}
 	get watch() {
-		let e = m(P, this) !== "write" && m(M, this)?.until;
+		let e = m(j, this) !== "write" && m(k, this)?.until;
 		return {
-			at: m(N, this),
-			click: e ? m(M, this) : void 0,
-			lost: m(R, this)
+			at: m(A, this),
+			click: e ? m(k, this) : void 0,
+			lost: m(fd, this)
 		};
 	}
 	get delayed() {
-		return m(P, this) === "write" && m(cl, this);
+		return m(j, this) === "write" && m(cd, this);
+	}
+	get slowAt() {
+		return m(j, this) === "write" && !m(cd, this) ? m(ld, this) : 1e400;
 	}
 	get clickError() {
-		return m(dl, this);
+		return m(pd, this);
 	}
 	get readError() {
-		return m(fl, this);
+		return m(md, this);
 	}
 	get due() {
-		return m(F, this) ? 1e400 : m(P, this) === "await" ? Math.max(m(ll, this), m(rl, this).until) : m(P, this) === "write" ? m(ol, this) : m(ll, this);
+		return m(M, this) ? 1e400 : m(j, this) === "await" ? Math.max(m(ud, this), m(rd, this).until) : m(j, this) === "write" ? m(od, this) : m(ud, this);
 	}
 	busy(e) {
-		return this.pending || m(R, this).some(({ until: t }) => e < t + _c);
+		return this.pending || m(fd, this).some(({ until: t }) => e < t + gu);
 	}
 	assume(e) {
-		m(j, this) ?? h(j, this, e);
+		m(O, this) ?? h(O, this, e);
 	}
 	press(e, t, n) {
-		p(z, this, hl).call(this, {
+		p(F, this, _d).call(this, {
 			liked: e,
-			at: Math.max(t, m(N, this) + 1),
+			at: Math.max(t, m(A, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t, n = !0) {
-		p(z, this, ml).call(this, e.at) && (n && p(z, this, _l).call(this, {
+		p(F, this, gd).call(this, e.at) && (n && p(F, this, tf).call(this, {
 			...e,
-			until: t + gc
-		}), p(z, this, hl).call(this, e));
+			until: t + hu
+		}), p(F, this, _d).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && m(P, this) !== "write" && p(z, this, ml).call(this, e)) {
-			if (h(N, this, e), h(M, this, void 0), h(dl, this, void 0), h(I, this, [.../* @__PURE__ */ new Set([...m(I, this), ...n])]), this.hear({}), r) {
+		if (t !== void 0 && m(j, this) !== "write" && p(F, this, gd).call(this, e)) {
+			if (h(A, this, e), h(k, this, void 0), h(pd, this, void 0), h(N, this, [.../* @__PURE__ */ new Set([...m(N, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
-				h(P, this, "await"), h(rl, this, {
+				h(j, this, "await"), h(rd, this, {
 					liked: t,
 					at: e,
-					until: n + _c
-				}), p(z, this, _l).call(this, {
+					until: n + gu
+				}), p(F, this, tf).call(this, {
 					liked: t,
 					at: e,
-					until: n + gc
+					until: n + hu
 				});
-			} else h(j, this, t), h(P, this, m(I, this).length > 0 ? "verify" : "idle");
+			} else h(O, this, t), h(j, this, m(N, this).length > 0 ? "verify" : "idle");
 		}
 	}
 	join({ at: e, click: t, lost: n }) {
-		for (let e of n) p(z, this, _l).call(this, e);
-		m(P, this) === "write" || e < m(N, this) || (e > m(N, this) && h(M, this, void 0), !t || e === m(N, this) && m(dl, this) || (h(N, this, e), m(M, this) ?? h(M, this, t)));
+		for (let e of n) p(F, this, tf).call(this, e);
+		m(j, this) === "write" || e < m(A, this) || (e > m(A, this) && h(k, this, void 0), !t || e === m(A, this) && m(pd, this) || (h(A, this, e), m(k, this) ?? h(k, this, t)));
 	}
 	leave(e, t = !1) {
-		if (m(P, this) !== "write") return;
-		let n = m(M, this);
-		if (t && m(F, this)?.click === n) return;
-		m(F, this) && p(z, this, _l).call(this, {
-			...m(F, this).click,
-			until: e + gc
+		if (m(j, this) !== "write") return;
+		let n = m(k, this);
+		if (t && m(M, this)?.click === n) return;
+		m(M, this) && p(F, this, tf).call(this, {
+			...m(M, this).click,
+			until: e + hu
 		});
-		let r = m(R, this).some(({ liked: e }) => e !== n.liked), i = m(L, this) === 0 && e >= m(sl, this);
-		if (m(il, this)?.liked !== n.liked && (r || i)) return p(z, this, _l).call(this, {
+		let r = m(fd, this).some(({ liked: e }) => e !== n.liked), i = m(P, this) === 0 && e >= m(sd, this);
+		if (m(id, this)?.liked !== n.liked && (r || i)) return p(F, this, tf).call(this, {
 			...n,
-			until: e + gc
-		}), h(il, this, n), n;
+			until: e + hu
+		}), h(id, this, n), n;
 	}
 	restored(t) {
-		if (m(P, this) === "write" && !t) return this;
-		let n = new e(m(nl, this));
-		return h(j, n, this.liked), h(I, n, m(I, this)), this.pending && h(P, n, "verify"), n;
+		if (m(j, this) === "write" && !t) return this;
+		let n = new e(m(nd, this));
+		return h(O, n, this.liked), h(N, n, m(N, this)), this.pending && h(j, n, "verify"), n;
 	}
 	hurry() {
-		h(ol, this, m(sl, this));
+		h(od, this, m(sd, this));
 	}
 	letGo() {
-		m(M, this) && h(M, this, {
-			liked: m(M, this).liked,
-			at: m(M, this).at
+		m(k, this) && h(k, this, {
+			liked: m(k, this).liked,
+			at: m(k, this).at
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		h(al, this, void 0), h(ll, this, 0), t && m(I, this).push(t), n && p(z, this, _l).call(this, n), e && (m(F, this) && m(F, this).click.liked !== e.liked && (m(F, this).crossed = !0), e.at > m(N, this) || e.at === m(N, this) && (e.liked || !m(M, this)?.liked) ? (h(N, this, e.at), h(M, this, e), h(j, this, e.liked), h(dl, this, void 0), h(L, this, 0), m(F, this) || h(P, this, "idle")) : m(M, this) && m(M, this).liked !== e.liked && p(z, this, tu).call(this));
+		h(ad, this, void 0), h(ud, this, 0), t && m(N, this).push(t), n && p(F, this, tf).call(this, n), e && (m(M, this) && m(M, this).click.liked !== e.liked && (m(M, this).crossed = !0), e.at > m(A, this) || e.at === m(A, this) && (e.liked || !m(k, this)?.liked) ? (h(A, this, e.at), h(k, this, e), h(O, this, e.liked), h(pd, this, void 0), h(P, this, 0), m(M, this) || h(j, this, "idle")) : m(k, this) && m(k, this).liked !== e.liked && p(F, this, rf).call(this));
 	}
 	next(e) {
 		var t;
-		if (!(e < this.due)) return m(P, this) === "write" ? (h(L, this, (t = m(L, this), ++t)), h(il, this, m(M, this)), h(F, this, {
-			click: m(M, this),
-			covers: m(I, this).length,
+		if (e >= this.slowAt && h(cd, this, !0), !(e < this.due)) return m(j, this) === "write" ? (h(P, this, (t = m(P, this), ++t)), h(ld, this, Math.min(m(ld, this), e + ed)), h(id, this, m(k, this)), h(M, this, {
+			click: m(k, this),
+			covers: m(N, this).length,
 			crossed: !1
-		}), { write: m(M, this) }) : (h(ll, this, 1e400), h(al, this, { after: m(I, this)[0] }));
+		}), { write: m(k, this) }) : (h(ud, this, 1e400), h(ad, this, { after: m(N, this)[0] }));
 	}
 	wrote(e, t) {
-		let { click: n, covers: r, crossed: i } = m(F, this), a = n.liked === m(M, this).liked;
-		if (h(F, this, void 0), h(il, this, void 0), h(ll, this, h(ul, this, 0)), h(cl, this, typeof e != "string"), typeof e == "string") return m(I, this).splice(0, r, e), h(j, this, n.liked), a && !i && h(P, this, "verify"), {
-			click: a ? m(M, this) : n,
+		let { click: n, covers: r, crossed: a } = m(M, this), o = n.liked === m(k, this).liked;
+		if (h(M, this, void 0), h(id, this, void 0), h(ud, this, h(dd, this, 0)), typeof e == "string") return h(cd, this, !1), h(ld, this, 1e400), m(N, this).splice(0, r, e), h(O, this, n.liked), o && !a && h(j, this, "verify"), {
+			click: o ? m(k, this) : n,
 			receipt: e
 		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (m(M, this).until ?? 0), c = a && !s && (o > tl || m(L, this) >= 5);
-		return (s || o <= tl) && (h(sl, this, t + o), h(ol, this, t + (c ? o : p(z, this, nu).call(this, m(L, this), o)))), c && (h(cl, this, !1), h(P, this, "idle"), h(M, this, void 0), h(dl, this, e)), o < 1e400 && e.status !== 429 ? { lost: p(z, this, _l).call(this, {
+		let { retryAfter: s = 1e400 } = e;
+		i(e) || h(cd, this, !0);
+		let c = t + s < (m(k, this).until ?? 0), l = o && !c && (s > td || m(P, this) >= 5);
+		return (c || s <= td) && (h(sd, this, t + s), h(od, this, t + (l ? s : p(F, this, af).call(this, m(P, this), s)))), l && (h(cd, this, !1), h(j, this, "idle"), h(k, this, void 0), h(pd, this, e)), s < 1e400 && e.status !== 429 && !i(e) ? { lost: p(F, this, tf).call(this, {
 			...n,
-			until: t + gc
+			until: t + hu
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === m(al, this) && (h(al, this, void 0), h(fl, this, t instanceof A ? t : void 0), t instanceof A ? p(z, this, eu).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(j, this) ?? h(j, this, t.liked), p(z, this, eu).call(this, 0, r)) : (h(ul, this, 0), m(I, this).shift(), t.abandoned && m(I, this).length === 0 && t.liked !== m(j, this) && h(dl, this, new A("failed", "the click could not be confirmed")), m(I, this).length === 0 ? p(z, this, gl).call(this, t.liked, n, r) : h(ll, this, 0)), !0);
+		return e === m(ad, this) && (h(ad, this, void 0), h(md, this, t instanceof E ? t : void 0), t instanceof E ? p(F, this, nf).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(O, this) ?? h(O, this, t.liked), p(F, this, nf).call(this, 0, r)) : (h(dd, this, 0), m(N, this).shift(), t.abandoned && m(N, this).length === 0 && t.liked !== m(O, this) && h(pd, this, new E("failed", "the click could not be confirmed")), m(N, this).length === 0 ? p(F, this, ef).call(this, t.liked, n, r) : h(ud, this, 0)), !0);
 	}
 };
-function ml(e) {
-	return e > m(N, this) || e === m(N, this) && m(P, this) === "await";
+function gd(e) {
+	return e > m(A, this) || e === m(A, this) && m(j, this) === "await";
 }
-function hl(e) {
-	h(N, this, e.at), h(M, this, e), h(L, this, 0), this.hurry(), p(z, this, tu).call(this);
+function _d(e) {
+	h(A, this, e.at), h(k, this, e), h(P, this, 0), this.hurry(), p(F, this, rf).call(this);
 }
-function gl(e, t, n) {
-	let r = m(M, this)?.liked === !e;
-	h(j, this, e);
-	let i = m(R, this).some((n) => n.liked === e && n.at <= m(N, this) && t < n.until + 6e4);
-	if (h(R, this, m(R, this).filter(({ until: e }) => t < e)), r && i && (m(L, this) < 5 || n < (m(M, this).until ?? 0))) return h(ol, this, Math.max(m(ol, this), n + p(z, this, nu).call(this, m(L, this), 0))), p(z, this, tu).call(this);
-	r && !e && this.pending && h(dl, this, new A("refused", "the like was not counted; the viewer may be at a limit")), r || h(L, this, 0), m(R, this).some((t) => t.liked !== e) && h(ll, this, n + _c), h(P, this, "idle");
+function ef(e, t, n) {
+	let r = m(k, this)?.liked === !e;
+	h(O, this, e);
+	let i = m(fd, this).some((n) => n.liked === e && n.at <= m(A, this) && t < n.until + 6e4);
+	if (h(fd, this, m(fd, this).filter(({ until: e }) => t < e)), r && i && (m(P, this) < 5 || n < (m(k, this).until ?? 0))) return h(od, this, Math.max(m(od, this), n + p(F, this, af).call(this, m(P, this), 0))), p(F, this, rf).call(this);
+	r && !e && this.pending && h(pd, this, new E("refused", "the like was not counted; the viewer may be at a limit")), r || h(P, this, 0), m(fd, this).some((t) => t.liked !== e) && h(ud, this, n + gu), h(j, this, "idle");
 }
-function _l(e) {
-	return m(R, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(R, this, [...m(R, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+function tf(e) {
+	return m(fd, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(fd, this, [...m(fd, this).filter(({ liked: t }) => t !== e.liked), e]), e;
 }
-function eu(e, t) {
+function nf(e, t) {
 	var n;
-	(h(ul, this, (n = m(ul, this), ++n)) >= 5 || e === void 0) && h(P, this, "idle"), e !== void 0 && h(ll, this, t + p(z, this, nu).call(this, m(ul, this), Math.min(e, tl)));
+	(h(dd, this, (n = m(dd, this), ++n)) >= 5 || e === void 0) && h(j, this, "idle"), e !== void 0 && h(ud, this, t + p(F, this, af).call(this, m(dd, this), Math.min(e, td)));
 }
-function tu() {
-	h(P, this, "write"), h(al, this, h(dl, this, void 0));
+function rf() {
+	m(j, this) !== "write" && h(ld, this, 1e400), h(j, this, "write"), h(ad, this, h(pd, this, void 0));
 }
-function nu(e, t) {
-	return Math.max(t, Math.min(el.first * 2 ** (e - 1), el.last)) * (1 + m(nl, this).call(this) / 2);
+function af(e, t) {
+	return Math.max(t, Math.min(_u.first * 2 ** (e - 1), _u.last)) * (1 + m(nd, this).call(this) / 2);
 }
 // client/src/count.ts
-var ru = 1e4, iu = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), au = /* @__PURE__ */ new WeakMap(), ou = /* @__PURE__ */ new WeakMap(), su = /* @__PURE__ */ new WeakSet(), cu = class {
+var of = 1e4, sf = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakSet(), df = class {
 	constructor() {
-		v(this, su), f(this, iu, void 0), f(this, B, void 0), f(this, V, void 0), f(this, au, !1), f(this, ou, void 0);
+		v(this, uf), f(this, sf, void 0), f(this, I, void 0), f(this, L, void 0), f(this, cf, !1), f(this, lf, void 0);
 	}
 	get held() {
-		return m(V, this) === void 0 ? void 0 : {
-			others: m(B, this),
-			until: m(V, this)
+		return m(L, this) === void 0 ? void 0 : {
+			others: m(I, this),
+			until: m(L, this)
 		};
 	}
 	get due() {
-		return m(V, this) ?? 1e400;
+		return m(L, this) ?? 1e400;
 	}
 	hold(e) {
-		m(B, this) ?? h(B, this, p(su, this, lu).call(this, e) ?? m(ou, this)?.others), h(V, this, 1e400);
+		m(I, this) ?? h(I, this, p(uf, this, ff).call(this, e) ?? m(lf, this)?.others), h(L, this, 1e400);
 	}
 	mark(e) {
-		m(ou, this) ?? h(ou, this, { others: m(B, this) ?? p(su, this, lu).call(this, e) });
+		m(lf, this) ?? h(lf, this, { others: m(I, this) ?? p(uf, this, ff).call(this, e) });
 	}
 	checked(e) {
-		e && m(ou, this) && this.hold(void 0), h(ou, this, void 0);
+		e && m(lf, this) && this.hold(void 0), h(lf, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		m(B, this) ?? h(B, this, m(ou, this)?.others), h(V, this, Math.max(m(V, this) ?? 0, t)), e !== void 0 && (h(B, this, Math.max(m(B, this) ?? e, e)), h(au, this, !0));
+		m(I, this) ?? h(I, this, m(lf, this)?.others), h(L, this, Math.max(m(L, this) ?? 0, t)), e !== void 0 && (h(I, this, Math.max(m(I, this) ?? e, e)), h(cf, this, !0));
 	}
 	release() {
-		h(B, this, h(V, this, void 0)), h(au, this, !1);
+		h(I, this, h(L, this, void 0)), h(cf, this, !1);
 	}
 	update(e, t, n) {
-		h(iu, this, e), m(V, this) !== void 0 && h(V, this, t ? 1e400 : Math.min(m(V, this), n + ru)), m(B, this) !== void 0 && e !== void 0 && (h(B, this, Math.max(m(B, this), e - 1)), m(au, this) || h(B, this, Math.min(m(B, this), e)));
+		h(sf, this, e), m(L, this) !== void 0 && h(L, this, t ? 1e400 : Math.min(m(L, this), n + of)), m(I, this) !== void 0 && e !== void 0 && (h(I, this, Math.max(m(I, this), e - 1)), m(cf, this) || h(I, this, Math.min(m(I, this), e)));
 	}
 	agrees(e) {
-		return m(B, this) !== void 0 && e !== void 0 && this.shown(e) === m(iu, this);
+		return m(I, this) !== void 0 && e !== void 0 && this.shown(e) === m(sf, this);
 	}
 	shown(e) {
-		if (m(iu, this) === void 0) return;
+		if (m(sf, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, m(B, this) === void 0 || e === void 0 ? m(iu, this) : m(B, this) + t);
+		return Math.max(t, m(I, this) === void 0 || e === void 0 ? m(sf, this) : m(I, this) + t);
 	}
 };
-function lu(e) {
-	return m(iu, this) === void 0 || e === void 0 ? void 0 : m(iu, this) - Number(e);
+function ff(e) {
+	return m(sf, this) === void 0 || e === void 0 ? void 0 : m(sf, this) - Number(e);
 }
 // client/src/json.ts
-function uu(e) {
+function pf(e) {
 	return JSON.stringify(e, function(e) {
 		return this[e];
 	});
 }
 // client/src/kept.ts
-var du = /* @__PURE__ */ new WeakMap(), fu = class {
+var mf = /* @__PURE__ */ new WeakMap(), hf = class {
 	constructor(e, t) {
-		f(this, du, void 0), h(du, this, `like-button ${e} ${t} `);
+		f(this, mf, void 0), h(mf, this, `like-button ${e} ${t} `);
 	}
 	get(e) {
-		return pu((t) => JSON.parse(t.getItem(m(du, this) + e) ?? "")) ?? void 0;
+		return gf((t) => JSON.parse(t.getItem(m(mf, this) + e) ?? "")) ?? void 0;
 	}
 	set(e, t) {
-		let n = m(du, this) + e;
-		return !!pu((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, uu(t)), !0));
+		let n = m(mf, this) + e;
+		return !!gf((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, pf(t)), !0));
 	}
 	sift(e) {
 		return this.names().flatMap((t) => {
@@ -1183,21 +1344,21 @@ var du = /* @__PURE__ */ new WeakMap(), fu = class {
 		});
 	}
 	names() {
-		return (pu((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(du, this))).map((e) => e.slice(m(du, this).length));
+		return (gf((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(mf, this))).map((e) => e.slice(m(mf, this).length));
 	}
-}, pu = (e) => c(() => _ && e(localStorage)), mu = 36e5, hu = /* @__PURE__ */ new WeakMap(), gu = class {
+}, gf = (e) => c(() => _ && e(localStorage)), _f = 36e5, ep = /* @__PURE__ */ new WeakMap(), tp = class {
 	constructor(e, t) {
-		f(this, hu, void 0), h(hu, this, new fu(e, "count")), this.prune(t - mu);
+		f(this, ep, void 0), h(ep, this, new hf(e, "count")), this.prune(t - _f);
 	}
 	ids() {
-		return m(hu, this).names();
+		return m(ep, this).names();
 	}
 	get(e) {
-		return m(hu, this).get(e);
+		return m(ep, this).get(e);
 	}
 	set(e, t, n, r) {
 		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? m(hu, this).set(e, n) : a && m(hu, this).set(e, {
+		a && t < (i.at ?? 0) || (n ? m(ep, this).set(e, n) : a && m(ep, this).set(e, {
 			...i,
 			until: r
 		}));
@@ -1207,338 +1368,340 @@ var du = /* @__PURE__ */ new WeakMap(), fu = class {
 		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
 	}
 	prune(e) {
-		m(hu, this).sift(({ until: t }) => e < t);
+		m(ep, this).sift(({ until: t }) => e < t);
 	}
-}, _u = 1e4, ed = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakSet(), nd = class {
+}, np = 1e4, rp = /* @__PURE__ */ new WeakMap(), ip = /* @__PURE__ */ new WeakSet(), ap = class {
 	constructor(e) {
-		v(this, td), f(this, ed, void 0), h(ed, this, new fu(e, "click"));
+		v(this, ip), f(this, rp, void 0), h(rp, this, new hf(e, "click"));
 	}
 	put(e) {
-		return p(td, this, rd).call(this, e) || m(ed, this).set(sd(e), e);
+		return p(ip, this, op).call(this, e) || m(rp, this).set(up(e), e);
 	}
 	remove(e) {
-		p(td, this, rd).call(this, e) || m(ed, this).set(sd(e));
+		p(ip, this, op).call(this, e) || m(rp, this).set(up(e));
 	}
 	all(e) {
-		return m(ed, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + _u));
+		return m(rp, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + np));
 	}
 };
-function rd(e) {
-	return (m(ed, this).get(sd(e))?.click?.at ?? 0) > e.click.at;
+function op(e) {
+	return (m(rp, this).get(up(e))?.click?.at ?? 0) > e.click.at;
 }
-var id = /* @__PURE__ */ new WeakMap(), ad = class {
+var sp = /* @__PURE__ */ new WeakMap(), cp = class {
 	constructor(e) {
-		f(this, id, void 0), h(id, this, new fu(e, "watch"));
+		f(this, sp, void 0), h(sp, this, new hf(e, "watch"));
 	}
 	get(e, t) {
-		let n = m(id, this).get(sd(e));
-		return n && od(n, t) ? {
+		let n = m(sp, this).get(up(e));
+		return n && lp(n, t) ? {
 			...n,
 			lost: n.lost.filter(({ until: e }) => t < e)
 		} : void 0;
 	}
 	set(e, t, n) {
-		m(id, this).set(sd(e), od(t, n) ? {
+		m(sp, this).set(up(e), lp(t, n) ? {
 			...e,
 			...t
 		} : void 0);
 	}
 	forget(e) {
-		m(id, this).sift(({ who: t }) => t !== e);
+		m(sp, this).sift(({ who: t }) => t !== e);
 	}
 	contested(e) {
-		return m(id, this).sift((t) => od(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
+		return m(sp, this).sift((t) => lp(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
 	}
-}, od = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), sd = ({ who: e, id: t }) => uu([e, t]);
+}, lp = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), up = ({ who: e, id: t }) => pf([e, t]);
 // client/src/token.ts
-function cd(e) {
+function dp(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var ld = /* @__PURE__ */ new Set([
+var fp = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function ud(e) {
-	let t = cd(e);
-	if (!t) throw new A("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? uu(Object.entries(t).filter(([e]) => !ld.has(e))));
+function pp(e) {
+	let t = dp(e);
+	if (!t) throw new E("failed", "the function `token` returned something other than a JWT");
+	return String(t.sub ?? pf(Object.entries(t).filter(([e]) => !fp.has(e))));
 }
-var dd = 864e5, 
+var mp = 864e5, 
 // client/src/guest.ts
-fd = "\0guest", pd = 864e5, md = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), gd = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakSet(), _d = class {
+hp = "\0guest", gp = 864e5, _p = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), nm = class {
 	constructor(e) {
-		v(this, U), f(this, md, void 0), f(this, H, void 0), f(this, hd, void 0), f(this, gd, !1), h(md, this, e), h(H, this, new fu(e.gateway, "guest"));
+		v(this, z), f(this, _p, void 0), f(this, R, void 0), f(this, em, void 0), f(this, tm, !1), h(_p, this, e), h(R, this, new hf(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(rf.call(p(U, this)) ?? p(U, this, af).call(this));
+		return !!(om.call(p(z, this)) ?? p(z, this, sm).call(this));
 	}
 	get possible() {
-		return this.exists || m(H, this).set("probe", "0".repeat(64)) && m(H, this).set("probe");
+		return this.exists || m(R, this).set("probe", "0".repeat(64)) && m(R, this).set("probe");
 	}
 	async request(e, t, n) {
-		let r = p(U, this, af).call(this);
+		let r = p(z, this, sm).call(this);
 		try {
-			if (r) return await p(U, this, nf).call(this, "pass", r.token, e, t);
+			if (r) return await p(z, this, am).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(rf.call(p(U, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(om.call(p(z, this)) ?? n)) throw e;
 		}
-		if (!rf.call(p(U, this)) && !m(H, this).set("secret", of())) throw new A("failed", "the browser's storage is full");
-		(n || !m(hd, this)) && h(hd, this, p(U, this, tf).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(hd, this, void 0)));
-		let { token: i, receipt: a } = await m(hd, this);
-		return n ? { receipt: a } : p(U, this, nf).call(this, "pass", i, e, t);
+		if (!om.call(p(z, this)) && !m(R, this).set("secret", fa())) throw new E("failed", "the browser's storage is full");
+		(n || !m(em, this)) && h(em, this, p(z, this, im).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(em, this, void 0)));
+		let { token: i, receipt: a } = await m(em, this);
+		return n ? { receipt: a } : p(z, this, am).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
-		m(gd, this) || !rf.call(p(U, this)) || p(U, this, af).call(this) || (h(gd, this, !0), p(U, this, tf).call(this).catch(() => void 0));
+		m(tm, this) || !om.call(p(z, this)) || p(z, this, sm).call(this) || (h(tm, this, !0), p(z, this, im).call(this).catch(() => void 0));
 	}
 	async renew() {
-		let e = p(U, this, af).call(this);
-		e && Date.now() >= e.since + pd && await p(U, this, tf).call(this, void 0, e.token);
+		let e = p(z, this, sm).call(this);
+		e && Date.now() >= e.since + gp && await p(z, this, im).call(this, void 0, e.token);
 	}
 	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...m(H, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await p(U, this, ef).call(this, t, e).catch((e) => e.status === 401 || g(e));
+		let n = [...t && this.exists ? ["pass"] : [], ...m(R, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await p(z, this, rm).call(this, t, e).catch((e) => e.status === 401 || g(e));
 	}
 };
-async function ef(e, t) {
+async function rm(e, t) {
 	let n = async (t, n) => {
 		if (e === "pass" && this.exists) return this.request(t, n);
-		let { token: r } = p(U, this, af).call(this, e) ?? g(new A("failed", "another tab has moved the guest", 0));
-		return p(U, this, nf).call(this, e, r, t, n);
+		let { token: r } = p(z, this, sm).call(this, e) ?? g(new E("failed", "another tab has moved the guest", 0));
+		return p(z, this, am).call(this, e, r, t, n);
 	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
 		...r && { cursor: r }
 	})}`);
 	for (;;) {
-		let { likes: a, cursor: o, stale: s } = await i(p(U, this, af).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : g(e));
-		if (a.length === 0 && s) throw new A("failed", "the guest's likes may be out of date", 0);
+		let { likes: a, cursor: o, stale: s } = await i(p(z, this, sm).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : g(e));
+		if (a.length === 0 && s) throw new E("failed", "the guest's likes may be out of date", 0);
 		if (a.length === 0) break;
 		let c = !1;
-		for (let { id: e, ticket: r } of a) await t(e, r) ? await n("DELETE", ca(e)) : c = !0;
+		for (let { id: e, ticket: r } of a) {
+			let i = () => n("DELETE", da(e));
+			await t(e, r, i) ? await i() : c = !0;
+		}
 		if (c && !o) return;
 		c && (r = o);
 	}
-	r || (await n("DELETE", ""), m(H, this).set(e), e === "pass" && m(H, this).set("secret"));
+	r || (await n("DELETE", ""), m(R, this).set(e), e === "pass" && m(R, this).set("secret"));
 }
-async function tf(e, t, n = "") {
-	let [r, i] = [rf.call(p(U, this)), p(U, this, af).call(this)], a = await m(md, this).send("POST", `/guests${n}`, t, r ? {
+async function im(e, t, n = "") {
+	let [r, i] = [om.call(p(z, this)), p(z, this, sm).call(this)], a = await m(_p, this).send("POST", `/guests${n}`, t, r ? {
 		secret: r,
 		like: e
-	} : void 0), [o, s] = [p(U, this, af).call(this), ud(a.token)];
+	} : void 0), [o, s] = [p(z, this, sm).call(this), pp(a.token)];
 	if (o && o.token !== i?.token && !a.receipt) return { token: o.token };
-	let c = o && ud(o.token) === s;
-	return (!o || c || m(H, this).set(`former ${ud(o.token)}`, o)) && (m(H, this).set("pass", {
+	let c = o && pp(o.token) === s;
+	return (!o || c || m(R, this).set(`former ${pp(o.token)}`, o)) && (m(R, this).set("pass", {
 		...c && o,
 		...a,
 		since: Date.now()
-	}), m(H, this).set(`former ${s}`)), a;
+	}), m(R, this).set(`former ${s}`)), a;
 }
-async function nf(e, t, n, r) {
-	let i = await m(md, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(U, this, af).call(this, e), i];
-	return o && a && ud(a.token) === ud(t) && m(H, this).set(e, {
+async function am(e, t, n, r) {
+	let i = await m(_p, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(z, this, sm).call(this, e), i];
+	return o && a && pp(a.token) === pp(t) && m(R, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
-function rf() {
-	return m(H, this).get("secret");
+function om() {
+	return m(R, this).get("secret");
 }
-function af(e = "pass") {
-	return m(H, this).get(e);
+function sm(e = "pass") {
+	return m(R, this).get(e);
 }
-var of = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
 // client/src/pairs.ts
-sf = 36e5, cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = class {
+var cm = 36e5, lm = /* @__PURE__ */ new WeakMap(), um = /* @__PURE__ */ new WeakMap(), dm = class {
 	constructor(e) {
-		O(this, "receipt", void 0), f(this, cf, void 0), f(this, lf, /* @__PURE__ */ new Map()), h(cf, this, e);
+		T(this, "receipt", void 0), f(this, lm, void 0), f(this, um, /* @__PURE__ */ new Map()), h(lm, this, e);
 	}
 	forget() {
-		this.receipt = void 0, m(lf, this).clear();
+		this.receipt = void 0, m(um, this).clear();
 	}
 	abandoned(e, t) {
-		return t - (m(lf, this).get(e) ?? t) >= sf;
+		return t - (m(um, this).get(e) ?? t) >= cm;
 	}
 	async write(e, t, n) {
-		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(cf, this).request(e, t ? ca(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
-		if (typeof i != "string") throw new A("failed", "the answer of the API has no receipt");
+		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(lm, this).request(e, t ? da(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
+		if (typeof i != "string") throw new E("failed", "the answer of the API has no receipt");
 		return this.keep(i);
 	}
 	keep(e) {
-		return m(lf, this).set(e, Date.now()), this.receipt = e;
+		return m(um, this).set(e, Date.now()), this.receipt = e;
 	}
 	async check(e, t) {
-		let { liked: n, stale: r } = await this.get(ft(e), t);
-		if (!Array.isArray(n)) throw new A("failed", "the answer of the gateway has no list of videos");
+		let { liked: n, stale: r } = await this.get(dt(e), t);
+		if (!Array.isArray(n)) throw new E("failed", "the answer of the gateway has no list of videos");
 		return {
 			liked: n,
 			stale: r
 		};
 	}
 	async get(e, t) {
-		if (!t) return m(cf, this).request("GET", `/likes?${e}`);
+		if (!t) return m(lm, this).request("GET", `/likes?${e}`);
 		let n = Date.now();
 		try {
-			let n = await m(cf, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return m(lf, this).delete(t), n;
+			let n = await m(lm, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return m(um, this).delete(t), n;
 		} catch (r) {
 			let { status: i, message: a } = r;
 			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (m(lf, this).get(t) ?? -1e400) < sf) throw new A("failed", a, 0, i);
+			if (i === 409 && n - (m(um, this).get(t) ?? -1e400) < cm) throw new E("failed", a, 0, i);
 			return this.get(e, void 0);
 		}
 	}
 }, 
 // client/src/site.ts
-df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakMap(), pf = /* @__PURE__ */ new WeakMap(), mf = /* @__PURE__ */ new WeakMap(), hf = /* @__PURE__ */ new WeakSet(), gf = class {
+fm = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakSet(), _m = class {
 	constructor(e = "", t) {
-		v(this, hf), O(this, "gateway", void 0), f(this, df, void 0), f(this, ff, void 0), f(this, pf, void 0), f(this, mf, void 0), this.gateway = sa(e), h(df, this, t);
+		v(this, gm), T(this, "gateway", void 0), f(this, fm, void 0), f(this, pm, void 0), f(this, mm, void 0), f(this, hm, void 0), this.gateway = ua(e), h(fm, this, t);
 	}
 	prepare() {
-		m(df, this) === void 0 && p(hf, this, _f).call(this).catch(() => void 0);
+		m(fm, this) === void 0 && p(gm, this, eh).call(this).catch(() => void 0);
 	}
 	expire() {
-		h(pf, this, void 0);
+		h(mm, this, void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await p(hf, this, _f).call(this).catch((e) => m(mf, this) ?? g(e))).guests;
-		m(ff, this) ?? h(ff, this, oa(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await m(ff, this).catch(() => p(hf, this, _f).call(this));
-		return !!(m(mf, this) ?? h(mf, this, t)).guests;
+		if (!e) return !!(await p(gm, this, eh).call(this).catch((e) => m(hm, this) ?? g(e))).guests;
+		m(pm, this) ?? h(pm, this, ca(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await m(pm, this).catch(() => p(gm, this, eh).call(this));
+		return !!(m(hm, this) ?? h(hm, this, t)).guests;
 	}
 	async send(e, t, n, r) {
-		if (e === "GET") return oa(this.gateway + t, { method: e }, n);
+		if (e === "GET") return ca(this.gateway + t, { method: e }, n);
 		this.prepare();
-		let i = m(df, this) ?? (m(mf, this) ?? await p(hf, this, _f).call(this)).api;
-		return oa(sa(i) + t, {
+		let i = m(fm, this) ?? (m(hm, this) ?? await p(gm, this, eh).call(this)).api;
+		return ca(ua(i) + t, {
 			method: e,
 			keepalive: !0,
-			...r && { body: JSON.stringify(r) }
+			...r && { body: pf(r) }
 		}, n).catch(async (e) => {
-			if (m(df, this) !== void 0) throw e;
+			if (m(fm, this) !== void 0) throw e;
 			this.expire();
-			let t = p(hf, this, _f).call(this).then((e) => e.api !== i, () => !1);
-			throw e.retryAfter === void 0 && await t ? new A("failed", "the API has moved", 0) : e;
+			let t = p(gm, this, eh).call(this).then((e) => e.api !== i, () => !1);
+			throw e.retryAfter === void 0 && await t ? new E("failed", "the API has moved", 0) : e;
 		});
 	}
 };
-function _f() {
-	return m(pf, this) ?? h(pf, this, oa(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(mf, this, e), (e) => (this.expire(), g(e))));
+function eh() {
+	return m(mm, this) ?? h(mm, this, ca(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(hm, this, e), (e) => (this.expire(), g(e))));
 }
 // client/src/session.ts
-var ep = 1e4, tp = /* @__PURE__ */ new WeakMap(), np = /* @__PURE__ */ new WeakMap(), rp = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), ip = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), ap = /* @__PURE__ */ new WeakMap(), op = /* @__PURE__ */ new WeakMap(), sp = /* @__PURE__ */ new WeakMap(), cp = /* @__PURE__ */ new WeakMap(), lp = /* @__PURE__ */ new WeakMap(), up = /* @__PURE__ */ new WeakSet(), dp = class {
+var th = 1e4, nh = /* @__PURE__ */ new WeakMap(), rh = /* @__PURE__ */ new WeakMap(), ih = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), ah = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), oh = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakMap(), ch = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakSet(), fh = class {
 	constructor(e, t, n) {
-		v(this, up), O(this, "gateway", void 0), O(this, "who", void 0), f(this, tp, void 0), f(this, np, void 0), f(this, rp, void 0), f(this, W, void 0), f(this, ip, void 0), f(this, G, void 0), f(this, ap, void 0), f(this, op, !1), f(this, sp, !0), f(this, cp, !1), f(this, lp, 0), h(ip, this, new gf(e.gateway, e.api)), this.gateway = m(ip, this).gateway, h(tp, this, e), h(np, this, t), h(rp, this, n), h(W, this, new _d(m(ip, this)));
+		v(this, dh), T(this, "gateway", void 0), T(this, "who", void 0), f(this, nh, void 0), f(this, rh, void 0), f(this, ih, void 0), f(this, B, void 0), f(this, ah, void 0), f(this, V, void 0), f(this, oh, void 0), f(this, sh, !1), f(this, ch, !0), f(this, lh, !1), f(this, uh, 0), h(ah, this, new _m(e.gateway, e.api)), this.gateway = m(ah, this).gateway, h(nh, this, e), h(rh, this, t), h(ih, this, n), h(B, this, new nm(m(ah, this)));
 	}
 	async insist() {
-		if (h(sp, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (h(ch, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		m(ip, this).expire(), h(G, this, void 0), clearTimeout(m(ap, this));
+		m(ah, this).expire(), h(V, this, void 0), clearTimeout(m(oh, this));
 	}
 	reset() {
-		this.expire(), p(up, this, mp).call(this, void 0);
+		this.expire(), p(dh, this, hh).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = m(G, this) ?? h(G, this, p(up, this, pp).call(this, p(up, this, fp).call(this))), t = await e.catch((e) => new A("failed", `no token: ${String(e)}`, 0));
-			if (e === m(G, this) || m(G, this) === void 0 && t instanceof A) {
-				if (t instanceof A) throw this.expire(), t;
-				return p(up, this, mp).call(this, m(tp, this).name ?? (t === "\0guest" ? "\0guest" : t ? ud(t) : null)), t;
+			let e = m(V, this) ?? h(V, this, p(dh, this, mh).call(this, p(dh, this, ph).call(this))), t = await e.catch((e) => new E("failed", `no token: ${String(e)}`, 0));
+			if (e === m(V, this) || m(V, this) === void 0 && t instanceof E) {
+				if (t instanceof E) throw this.expire(), t;
+				return p(dh, this, hh).call(this, m(nh, this).name ?? (t === "\0guest" ? "\0guest" : t ? pp(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = m(lp, this), i = () => {
-			if (this.who === null || r !== m(lp, this)) throw this.gone();
+		let r = m(uh, this), i = () => {
+			if (this.who === null || r !== m(uh, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [m(G, this), this.who === fd];
-			if (i(), s && !m(W, this).exists && e === "GET") return {
+			let a = await this.identify(), [o, s] = [m(V, this), this.who === hp];
+			if (i(), s && !m(B, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			m(rp, this).call(this) && m(ip, this).prepare();
-			let c = `/viewers/${encodeURIComponent(m(tp, this).name ?? "me")}`, l = await (s ? m(W, this).request(e, t, n) : m(ip, this).send(e, c + t, a)).catch((e) => e);
-			if (i(), !(l instanceof A)) return l;
+			m(ih, this).call(this) && m(ah, this).prepare();
+			let c = `/viewers/${encodeURIComponent(m(nh, this).name ?? "me")}`, l = await (s ? m(B, this).request(e, t, n) : m(ah, this).send(e, c + t, a)).catch((e) => e);
+			if (i(), !(l instanceof E)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === m(G, this) && (h(op, this, !0), this.expire());
+			o === m(V, this) && (h(sh, this, !0), this.expire());
 		}
 	}
 	prepareUnlike() {
-		this.who === "\0guest" && m(W, this).fetchToken();
+		this.who === "\0guest" && m(B, this).fetchToken();
+	}
+	get hadGuest() {
+		return m(B, this).exists;
 	}
 	async adoptGuest(e) {
-		let t = this.who === fd;
-		t && await m(W, this).renew().catch(() => void 0), await m(W, this).move(e, !t);
+		let t = this.who === hp;
+		t && await m(B, this).renew().catch(() => void 0), await m(B, this).move(e, !t);
 	}
 	gone() {
-		if (this.who !== null) return new A("failed", "the viewer has changed");
-		let e = new A("signed-out", "nobody is signed in");
-		if (m(tp, this).token) return e;
-		let t = m(W, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
-		return e.remedy = m(cp, this) ? rc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
+		if (this.who !== null) return new E("failed", "the viewer has changed");
+		let e = new E("signed-out", "nobody is signed in");
+		if (m(nh, this).token) return e;
+		let t = m(B, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
+		return e.remedy = m(lh, this) ? uc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
 	}
 };
-async function fp() {
-	let e = m(op, this);
-	h(op, this, !1);
-	let t = await new Promise((t, n) => {
-		let r = setTimeout(n, ia, "the function did not answer in time");
-		(async () => m(tp, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
-	});
-	if (t || m(tp, this).name !== void 0 || !m(W, this).possible) return t;
-	let { exists: n } = m(W, this);
-	return h(cp, this, !1), await m(ip, this).guests(m(sp, this) && !n).catch((e) => (h(cp, this, nc(e.status)), m(cp, this) && !m(tp, this).token && o("warn", rc(this.gateway)), n || e.status !== 404 && g(e))) ? fd : t;
+async function ph() {
+	let e = m(sh, this);
+	h(sh, this, !1);
+	let t = await la(() => m(nh, this).token?.(e));
+	if (t || m(nh, this).name !== void 0 || !m(B, this).possible) return t;
+	let { exists: n } = m(B, this);
+	return h(lh, this, !1), await m(ah, this).guests(m(ch, this) && !n).catch((e) => (h(lh, this, lc(e.status)), m(lh, this) && !m(nh, this).token && o("warn", uc(this.gateway)), n || e.status !== 404 && g(e))) ? hp : t;
 }
-function pp(e) {
+function mh(e) {
 	let t = () => {
-		if (_?.hidden || !m(rp, this).call(this)) return this.expire();
-		let t = p(up, this, fp).call(this);
+		if (_?.hidden || !m(ih, this).call(this)) return this.expire();
+		let t = p(dh, this, ph).call(this);
 		t.then(() => {
-			e === m(G, this) && (h(G, this, p(up, this, pp).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(ep));
+			e === m(V, this) && (h(V, this, p(dh, this, mh).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(th));
 	}, n = (n) => {
-		_ && e === m(G, this) && h(ap, this, setTimeout(t, n));
+		_ && e === m(V, this) && h(oh, this, setTimeout(t, n));
 	};
 	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = cd(e) ?? {};
-		if (typeof n != "number") return dd;
+		let { exp: n, iat: r } = dp(e) ?? {};
+		if (typeof n != "number") return mp;
 		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(dd, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+		return Math.min(mp, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
 	}(e, Date.now())), () => void 0), e;
 }
-function mp(e) {
+function hh(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && h(lp, this, (t = m(lp, this), ++t)), this.who = e, m(np, this).call(this, n);
+	n && h(uh, this, (t = m(uh, this), ++t)), this.who = e, m(rh, this).call(this, n);
 }
 // client/src/video.ts
-var hp = 36e5, gp = (e) => ({
+var gh = 36e5, _h = (e) => ({
 	id: e,
-	choice: new pl(Math.random),
-	count: new cu(),
+	choice: new hd(Math.random),
+	count: new df(),
 	since: Date.now(),
 	followers: /* @__PURE__ */ new Set(),
 	waiters: []
-}), _p = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, em = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
-function tm(e, t, n) {
+}), eg = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, tg = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t), ng = (e) => !!_ && !_.hidden && !!e.choice.liked && !e.choice.pending && e.followers.size > 0 && !tg(e);
+function rg(e, t, n) {
 	let { choice: r, count: i } = e;
-	em(e) || i.hold(r.liked);
+	tg(e) || i.hold(r.liked);
 	let a = t.get(e.id);
 	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
 }
-function nm(e, t, n) {
-	e.count.release(), e.since = n, rm(e, t, void 0, n);
+function ig(e, t, n) {
+	e.count.release(), e.since = n, ag(e, t, void 0, n);
 }
-function rm(e, t, n, r) {
+function ag(e, t, n, r) {
 	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
 		who: n,
 		...i,
@@ -1549,14 +1712,14 @@ function rm(e, t, n, r) {
 		until: Math.min(o.until, r + 36e5)
 	}, r));
 }
-function im({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+function og({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	let s = a.get(e);
 	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
 		...s,
 		others: r.total - Number(s.liked)
 	}, o);
 }
-function am(e, t, n, r, i) {
+function sg(e, t, n, r, i) {
 	let { id: a, choice: o } = e;
 	if (e.watched === JSON.stringify(o.watch)) return;
 	let s = t.get({
@@ -1575,52 +1738,52 @@ function am(e, t, n, r, i) {
 	}, i), e.watched = JSON.stringify(c);
 }
 // client/src/viewer.ts
-var om = 20, sm = 200, cm = 5e3, lm = 6e5, K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), um = /* @__PURE__ */ new WeakMap(), dm = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), fm = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), _m = class {
+var cg = 20, lg = 200, ug = 6e4, dg = 5e3, fg = 6e5, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), pg = /* @__PURE__ */ new WeakMap(), mg = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), hg = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), gg = /* @__PURE__ */ new WeakMap(), _g = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), i_ = class {
 	constructor(e = {}) {
-		v(this, X), O(this, "counter", void 0), f(this, K, void 0), f(this, q, void 0), f(this, um, void 0), f(this, dm, void 0), f(this, J, void 0), f(this, fm, void 0), f(this, Y, /* @__PURE__ */ new Map()), f(this, pm, !1), f(this, mm, void 0), f(this, hm, void 0), f(this, gm, 1e400), h(K, this, new dp(e, (e) => p(X, this, ch).call(this, e), () => m(Y, this).size > 0)), h(q, this, new uf(m(K, this))), h(um, this, !!e.token || e.name !== void 0), h(dm, this, new nd(m(K, this).gateway)), h(J, this, new gu(m(K, this).gateway, Date.now())), h(fm, this, new ad(m(K, this).gateway)), this.counter = e.counter ?? tc(m(K, this).gateway), (m(dm, this).all(Date.now()).length !== 0 || m(fm, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			m(um, this) && p(X, this, lh).call(this, void 0), p(X, this, sh).call(this);
+		v(this, K), T(this, "counter", void 0), f(this, H, void 0), f(this, U, void 0), f(this, pg, void 0), f(this, mg, void 0), f(this, W, void 0), f(this, hg, void 0), f(this, G, /* @__PURE__ */ new Map()), f(this, gg, !1), f(this, _g, void 0), f(this, e_, void 0), f(this, t_, 1e400), f(this, n_, void 0), f(this, r_, void 0), h(H, this, new fh(e, (e) => p(K, this, p_).call(this, e), () => m(G, this).size > 0)), h(U, this, new dm(m(H, this))), h(pg, this, !!e.token || e.name !== void 0), h(mg, this, new ap(m(H, this).gateway)), h(W, this, new tp(m(H, this).gateway, Date.now())), h(hg, this, new cp(m(H, this).gateway)), this.counter = e.counter ?? cc(m(H, this).gateway), (m(pg, this) && m(H, this).hadGuest || m(mg, this).all(Date.now()).length !== 0 || m(hg, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			m(pg, this) && p(K, this, m_).call(this, void 0), p(K, this, f_).call(this);
 		});
 	}
 	like(e) {
-		return p(X, this, th).call(this, e, !0);
+		return p(K, this, o_).call(this, e, !0);
 	}
 	unlike(e) {
-		return p(X, this, th).call(this, e, !1);
+		return p(K, this, o_).call(this, e, !1);
 	}
 	toggle(e) {
-		return p(X, this, th).call(this, e, !m(Y, this).get(String(e))?.choice.liked, Date.now() + hp);
+		return p(K, this, o_).call(this, e, !m(G, this).get(String(e))?.choice.liked, Date.now() + gh);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of ut(st(e, g), sm)) t.push(...(await m(q, this).check(n, eh.call(p(X, this)))).liked);
+		for (let n of lt(ot(e, g), lg)) t.push(...(await m(U, this).check(n, a_.call(p(K, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return m(q, this).get(`${new URLSearchParams({
+		return m(U, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, eh.call(p(X, this)));
+		})}`, a_.call(p(K, this)));
 	}
 	async erase() {
-		let { who: e } = m(K, this);
-		for (let e of m(Y, this).values()) e.choice.letGo(), p(X, this, Z).call(this, e);
-		if (await Promise.all([...m(Y, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== m(K, this).who) throw m(K, this).gone();
+		let { who: e } = m(H, this);
+		for (let e of m(G, this).values()) e.choice.letGo(), p(K, this, q).call(this, e);
+		if (await Promise.all([...m(G, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== m(H, this).who) throw m(H, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await m(q, this).write("DELETE")
+			receipt: await m(U, this).write("DELETE")
 		};
-		m(J, this).prune(Date.now());
-		for (let e of m(J, this).ids()) p(X, this, nh).call(this, e);
-		p(X, this, uh).call(this), p(X, this, fh).call(this, void 0, t), p(X, this, ph).call(this, void 0, t);
+		m(W, this).prune(Date.now());
+		for (let e of m(W, this).ids()) p(K, this, s_).call(this, e);
+		p(K, this, h_).call(this), p(K, this, e1).call(this, void 0, t), p(K, this, t1).call(this, void 0, t);
 	}
 	reset() {
-		m(K, this).reset(), p(X, this, sh).call(this);
+		m(H, this).reset(), p(K, this, f_).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {}, ticket: a } = {}) {
-		let [o] = st([e], (e) => t({
+		let [o] = ot([e], (e) => t({
 			liked: void 0,
 			total: void 0,
 			stale: !1,
@@ -1630,14 +1793,14 @@ var om = 20, sm = 200, cm = 5e3, lm = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 		}));
 		if (o === void 0) return () => void 0;
 		this.counter.tickets.offer(o, a);
-		let [s, c] = [p(X, this, nh).call(this, o), {
+		let [s, c] = [p(K, this, s_).call(this, o), {
 			changed: t,
 			counts: n,
 			live: r
 		}], l = (e) => {
-			Object.assign(s, e), p(X, this, Z).call(this, s);
+			Object.assign(s, e), p(K, this, q).call(this, s);
 		};
-		s.followers.add(c), m(um, this) && m(K, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
+		s.followers.add(c), m(pg, this) && m(H, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1647,145 +1810,169 @@ var om = 20, sm = 200, cm = 5e3, lm = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 				likes: e,
 				countError: void 0
 			});
-		}, (e) => l({ countError: e }), { live: r }), u = this.counter.tickets.listen((e) => e === o && p(X, this, Z).call(this, s));
-		return p(X, this, Z).call(this, s), () => {
-			ee(), u(), s.followers.delete(c), p(X, this, mh).call(this, Date.now() + om);
+		}, (e) => l({ countError: e }), { live: r });
+		return p(K, this, q).call(this, s), () => {
+			ee(), s.followers.delete(c), p(K, this, r1).call(this, Date.now() + cg);
 		};
 	}
 };
-function eh() {
-	return m(q, this).receipt ?? m(J, this).receipt(Date.now());
+function a_() {
+	return m(U, this).receipt ?? m(W, this).receipt(Date.now());
 }
-async function th(e, t, n) {
-	let r = st([e], g)[0];
-	m(K, this).who === null && await m(K, this).insist();
-	let { choice: i, count: a, waiters: o } = p(X, this, nh).call(this, r);
-	i.unsent && !t && m(K, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
+async function o_(e, t, n) {
+	let r = ot([e], g)[0];
+	m(H, this).who === null && await m(H, this).insist();
+	let { choice: i, count: a, waiters: o } = p(K, this, s_).call(this, r);
+	i.unsent && !t && m(H, this).prepareUnlike(), this.counter.tickets.retry(r, "like"), a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	p(X, this, gh).call(this);
+	p(K, this, a1).call(this);
 	let c = await s;
-	return c instanceof A ? g(c) : c;
+	return typeof c == "boolean" ? c : g(c);
 }
-function nh(e) {
-	_ && !m(pm, this) && p(X, this, ih).call(this, _);
-	let t = m(Y, this).get(e);
-	return t || (t = gp(e), m(Y, this).set(e, t), p(X, this, rh).call(this, t)), t;
+function s_(e) {
+	_ && !m(gg, this) && p(K, this, l_).call(this, _);
+	let t = m(G, this).get(e);
+	if (t) return t;
+	let [n, { tickets: r }] = [_h(e), this.counter];
+	return n.dropTickets = r.keep(e, () => {
+		(!r.lackOf(e, "like") || r.denies(e, "like")) && n.choice.hurry(), p(K, this, q).call(this, n);
+	}), m(G, this).set(e, n), p(K, this, c_).call(this, n), n;
 }
-function rh(e) {
-	let { who: t } = m(K, this), n = t === void 0 && !m(um, this) && m(J, this).get(e.id)?.who === "\0guest";
+function c_(e) {
+	let { who: t } = m(H, this), n = t === void 0 && !m(pg, this) && m(W, this).get(e.id)?.who === "\0guest";
 	{
-		let r = m(J, this), i = n ? fd : t, { choice: a, count: o, presumed: s } = e;
+		let r = m(W, this), i = n ? hp : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
-	let r = t && m(fm, this).get({
+	let r = t && m(hg, this).get({
 		who: t,
 		id: e.id
 	}, Date.now());
 	r && e.choice.join(r);
 }
-function ih(e) {
-	h(pm, this, !0);
+function l_(e) {
+	h(gg, this, !0);
 	let t = () => c(() => {
-		h(mm, this, new BroadcastChannel(`like-button ${m(K, this).gateway}`)), m(mm, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === m(K, this).who) return n && p(X, this, ph).call(this, t, n);
-			n || p(X, this, sh).call(this);
+		h(_g, this, new BroadcastChannel(`like-button ${m(H, this).gateway}`)), m(_g, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === m(H, this).who) return n && p(K, this, t1).call(this, t, n);
+			n || p(K, this, f_).call(this);
 		};
 	}), n = () => {
-		for (let { choice: e, count: t } of m(Y, this).values()) t.mark(e.liked);
-		if (e.hidden) return p(X, this, ah).call(this, !0);
-		m(K, this).expire();
-		for (let e of m(Y, this).values()) e.choice.hurry(), p(X, this, rh).call(this, e);
-		p(X, this, ph).call(this, void 0, {});
+		for (let { choice: e, count: t } of m(G, this).values()) t.mark(e.liked);
+		if (e.hidden) return p(K, this, u_).call(this, !0);
+		m(H, this).expire();
+		for (let e of m(G, this).values()) e.choice.hurry(), p(K, this, c_).call(this, e);
+		p(K, this, t1).call(this, void 0, {});
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		p(X, this, ah).call(this), m(mm, this)?.close(), h(mm, this, void 0), p(X, this, hh).call(this);
-		for (let e of m(Y, this).values()) im(e, m(J, this), Date.now());
-		for (let { unsent: e } of m(Y, this).values()) e && !e.who && m(dm, this).put({
+		p(K, this, u_).call(this), m(_g, this)?.close(), h(_g, this, void 0), p(K, this, i1).call(this);
+		for (let e of m(G, this).values()) og(e, m(W, this), Date.now());
+		for (let { unsent: e } of m(G, this).values()) e && !e.who && m(mg, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (m(mm, this) || t(), n(), p(X, this, oh).call(this));
+		e && (m(_g, this) || t(), n(), p(K, this, d_).call(this));
 	});
 }
-function ah(e = !1) {
-	let { who: t } = m(K, this);
-	if (t) for (let [n, r] of m(Y, this)) {
-		if (!r.choice.pending) continue;
-		let i = r.choice.leave(Date.now(), e);
-		i && p(X, this, _h).call(this, n, i.liked).catch(() => void 0), am(r, m(fm, this), t, this.counter.tickets.of(n), Date.now());
-		for (let e of r.choice.watch.lost) p(X, this, fh).call(this, n, { lost: e });
-	}
-}
-function oh() {
-	for (let e of m(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(X, this, rh).call(this, e), p(X, this, Z).call(this, e);
-	let { who: e } = m(K, this);
-	e && p(X, this, lh).call(this, e), p(X, this, uh).call(this), m(K, this).identify().then(() => m(um, this) && m(K, this).who && p(X, this, lh).call(this, void 0), () => void 0);
-}
-function sh() {
-	m(K, this).expire(), m(K, this).identify().catch(() => void 0);
-}
-function ch(e) {
-	let { who: t } = m(K, this);
-	if (t !== void 0 && p(X, this, fh).call(this), e) {
-		m(q, this).forget();
-		for (let e of m(Y, this).values()) {
-			for (let t of e.waiters.splice(0)) t(m(K, this).gone());
-			let { liked: t, pending: n } = e.choice;
-			e.choice = new pl(Math.random), !m(um, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new cu(), em(e) || e.count.mark(void 0);
+function u_(e = !1) {
+	let { who: t } = m(H, this);
+	if (t) {
+		m(r_, this)?.call(this);
+		for (let [n, r] of m(G, this)) {
+			if (!r.choice.pending) continue;
+			let i = r.choice.leave(Date.now(), e);
+			i && p(K, this, o1).call(this, n, i).catch(() => void 0), sg(r, m(hg, this), t, this.counter.tickets.of(n, "like"), Date.now());
+			for (let e of r.choice.watch.lost) p(K, this, e1).call(this, n, { lost: e });
 		}
 	}
-	for (let e of m(Y, this).values()) p(X, this, rh).call(this, e), p(X, this, Z).call(this, e);
-	t && (m(um, this) && p(X, this, lh).call(this, void 0), p(X, this, lh).call(this, t), p(X, this, uh).call(this), t !== "\0guest" && m(fm, this).forget(fd), p(X, this, dh).call(this, t));
 }
-function lh(e) {
+function d_() {
+	for (let e of m(G, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(K, this, c_).call(this, e), p(K, this, q).call(this, e);
+	let { who: e } = m(H, this);
+	e && p(K, this, m_).call(this, e), p(K, this, h_).call(this), m(H, this).identify().then(() => m(pg, this) && m(H, this).who && p(K, this, m_).call(this, void 0), () => void 0);
+}
+function f_() {
+	m(H, this).expire(), m(H, this).identify().catch(() => void 0);
+}
+function p_(e) {
+	let { who: t } = m(H, this);
+	if (t !== void 0 && p(K, this, e1).call(this), e) {
+		m(U, this).forget(), this.counter.tickets.askAgain();
+		for (let e of m(G, this).values()) {
+			for (let t of e.waiters.splice(0)) t(m(H, this).gone());
+			let { liked: t, pending: n } = e.choice;
+			e.choice = new hd(Math.random), !m(pg, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new df(), tg(e) || e.count.mark(void 0);
+		}
+	}
+	for (let e of m(G, this).values()) p(K, this, c_).call(this, e), p(K, this, q).call(this, e);
+	t && (m(pg, this) && p(K, this, m_).call(this, void 0), p(K, this, m_).call(this, t), p(K, this, h_).call(this), t !== "\0guest" && m(hg, this).forget(hp), p(K, this, g_).call(this, t));
+}
+function m_(e) {
 	let t = Date.now();
-	for (let n of m(dm, this).all(t).filter(({ who: t }) => t === e)) {
+	for (let n of m(mg, this).all(t).filter(({ who: t }) => t === e)) {
 		this.counter.tickets.offer(n.id, n.ticket);
-		let e = p(X, this, nh).call(this, n.id);
-		n.who !== m(K, this).who && m(dm, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(K, this).who), p(X, this, Z).call(this, e);
+		let e = p(K, this, s_).call(this, n.id);
+		n.who !== m(H, this).who && m(mg, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(H, this).who), p(K, this, q).call(this, e);
 	}
 }
-function uh() {
-	for (let { who: e, id: t, ticket: n } of m(fm, this).contested(Date.now())) e === m(K, this).who && (this.counter.tickets.offer(t, n), p(X, this, Z).call(this, p(X, this, nh).call(this, t)));
+function h_() {
+	for (let { who: e, id: t, ticket: n } of m(hg, this).contested(Date.now())) e === m(H, this).who && (this.counter.tickets.offer(t, n), p(K, this, q).call(this, p(K, this, s_).call(this, t)));
 }
-async function dh(e, t = cm) {
-	let n = await m(K, this).adoptGuest(async (t, n) => {
-		if (e !== m(K, this).who) throw m(K, this).gone();
-		let r = await m(q, this).write("PUT", t, e !== "\0guest" && n || this.counter.tickets.of(t)).catch((e) => e.status === 404 || i(e) ? void 0 : g(e));
-		if (!r) return !1;
-		p(X, this, fh).call(this, t, { receipt: r }), p(X, this, ph).call(this, t, { receipt: r });
-		let { liked: a } = await m(q, this).check([t], r);
-		return a.includes(t) || g(new A("refused", "the viewer may be at a limit", lm));
+async function g_(e, t = dg) {
+	let n = await m(H, this).adoptGuest(async (t, n, r) => {
+		if (await ft(), e !== m(H, this).who) throw m(H, this).gone();
+		let i = e !== "\0guest" && n || this.counter.tickets.of(t, "like"), a = Date.now();
+		_ && !m(gg, this) && p(K, this, l_).call(this, _), h(r_, this, () => {
+			h(r_, this, void 0), e === m(H, this).who && m(mg, this).put({
+				who: e,
+				id: t,
+				click: {
+					liked: !0,
+					at: a,
+					until: Date.now() + 36e5
+				},
+				ticket: i
+			}) && (r().catch(() => void 0), p(K, this, m_).call(this, e));
+		});
+		let o = await p(K, this, __).call(this, t, i).catch((e) => e);
+		return (typeof o == "boolean" || o.kind === "refused" || o.status === 429) && h(r_, this, void 0), typeof o == "boolean" ? o : g(o);
 	}).catch((e) => e);
-	e === m(K, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(X, this, lh).call(this, fd) : setTimeout(() => void p(X, this, dh).call(this, e, Math.min(2 * t, lm)), Math.max(n.retryAfter, t)));
+	e === m(H, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(K, this, m_).call(this, hp) : setTimeout(() => void p(K, this, g_).call(this, e, Math.min(2 * t, fg)), Math.max(n.retryAfter, t)));
 }
-function fh(e, t) {
-	m(mm, this)?.postMessage({
-		who: m(K, this).who,
+async function __(e, t) {
+	let n = await m(U, this).write("PUT", e, t).catch((e) => e.status === 404 || i(e) ? void 0 : g(e));
+	if (!n) return !1;
+	p(K, this, e1).call(this, e, { receipt: n }), p(K, this, t1).call(this, e, { receipt: n });
+	let { liked: r } = await m(U, this).check([e], n);
+	return r.includes(e) || g(new E("refused", "the viewer may be at a limit", fg));
+}
+function e1(e, t) {
+	m(_g, this)?.postMessage({
+		who: m(H, this).who,
 		id: e,
 		news: t
 	});
 }
-function ph(e, t) {
-	t.receipt && m(q, this).keep(t.receipt);
-	for (let [n, r] of m(Y, this)) {
+function t1(e, t) {
+	t.receipt && m(U, this).keep(t.receipt);
+	for (let [n, r] of m(G, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? tm(r, m(J, this), m(K, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(X, this, Z).call(this, r);
+		i && t.click ? rg(r, m(W, this), m(H, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(K, this, q).call(this, r);
 	}
 }
-function Z(e) {
+function q(e) {
 	let [{ choice: t, count: n }, { who: r }, a] = [
 		e,
-		m(K, this),
+		m(H, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, a), rm(e, m(J, this), r, a);
+	n.update(e.likes?.total, t.pending, a), ag(e, m(W, this), r, a);
 	let { tickets: o } = this.counter;
-	r && am(e, m(fm, this), r, o.of(e.id), a), function(e, t, n, r) {
+	r && sg(e, m(hg, this), r, o.of(e.id, "like"), a), function(e, t, n, r) {
 		let i = e.choice.unsent;
 		(i !== e.unsent?.click || i && (n !== e.unsent?.who || r !== e.unsent?.ticket)) && (e.unsent && t.remove(e.unsent), e.unsent = i && {
 			who: n,
@@ -1793,139 +1980,125 @@ function Z(e) {
 			click: i,
 			ticket: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, m(dm, this), m(um, this) ? r ?? void 0 : fd, o.of(e.id)), p(X, this, mh).call(this, Math.max(a + om, Math.min(t.due, _p(e)))), function(e, t, n) {
-		let { choice: r, count: a, likes: o, countError: s, followers: c, presumed: l } = e, { liked: ee, pending: u, delayed: te, clickError: ne, readError: re } = r;
-		if (!u) for (let t of e.waiters.splice(0)) t(ne ?? !!ee);
-		let ie = a.shown(l && !u ? l.liked : ee), d = n ?? [
+	}(e, m(mg, this), m(pg, this) ? r ?? void 0 : hp, o.of(e.id, "like")), p(K, this, r1).call(this, Math.max(a + cg, Math.min(t.due, t.slowAt, eg(e)))), ng(e) && (m(n_, this) ?? h(n_, this, setTimeout(() => p(K, this, n1).call(this), ug))), function(e, t, n) {
+		let { choice: r, count: a, likes: o, countError: s, followers: c, presumed: l } = e, { liked: ee, pending: te, delayed: u, clickError: ne, readError: re } = r;
+		if (!te) for (let t of e.waiters.splice(0)) t(ne ?? !!ee);
+		let d = a.shown(l && !te ? l.liked : ee), ie = n ?? [
 			ne,
 			!t && re,
 			s
 		].find((e) => !!e && !i(e)), ae = {
 			liked: ee,
-			total: ie,
+			total: d,
 			stale: !!o && (o.stale || !!s),
-			pending: u,
-			delayed: te,
+			pending: te,
+			delayed: u,
 			signedOut: t,
-			error: d
+			error: ie
 		};
 		for (let e of [...c]) Object.entries(ae).every(([t, n]) => e.last?.[t] === n) || (e.last = ae, queueMicrotask(() => c.has(e) && e.changed(ae)));
-	}(e, r === null, o.errorOf(e.id));
+	}(e, r === null, o.errorOf(e.id, "like", "see"));
 }
-function mh(e) {
-	e >= m(gm, this) || (p(X, this, hh).call(this), h(gm, this, e), h(hm, this, setTimeout(() => p(X, this, gh).call(this), e - Date.now())));
+function n1() {
+	h(n_, this, void 0);
+	for (let e of [...m(G, this).values()].filter(ng)) e.count.mark(!0), e.choice.hear({}), p(K, this, q).call(this, e);
 }
-function hh() {
-	clearTimeout(m(hm, this)), h(gm, this, 1e400);
+function r1(e) {
+	e >= m(t_, this) || (p(K, this, i1).call(this), h(t_, this, e), h(e_, this, setTimeout(() => p(K, this, a1).call(this), e - Date.now())));
 }
-function gh() {
-	p(X, this, hh).call(this);
+function i1() {
+	clearTimeout(m(e_, this)), h(t_, this, 1e400);
+}
+function a1() {
+	p(K, this, i1).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
-	for (let [n, r] of m(Y, this)) {
+	for (let [n, r] of m(G, this)) {
 		let { choice: i, followers: a } = r;
 		if (a.size === 0 && !i.busy(e)) {
-			m(Y, this).delete(n);
+			r.dropTickets(), m(G, this).delete(n);
 			continue;
 		}
-		e >= _p(r) && p(X, this, eg).call(this, r);
+		e >= eg(r) && p(K, this, s1).call(this, r);
 		let s = i.next(e);
-		s && "write" in s ? p(X, this, _h).call(this, n, s.write.liked).catch((e) => e).then((e) => {
+		s && "write" in s ? p(K, this, o1).call(this, n, s.write).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && p(X, this, fh).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(X, this, Z).call(this, r);
-		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(X, this, Z).call(this, r);
+			t && p(K, this, e1).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(K, this, q).call(this, r);
+		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(K, this, q).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of ut([...n.keys()], sm)) p(X, this, tg).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of lt([...n.keys()], lg)) p(K, this, c1).call(this, t, n, e);
 }
-async function _h(e, t) {
-	let { tickets: n } = this.counter, r = n.of(e);
-	return m(q, this).write(t ? "PUT" : "DELETE", e, r).catch((t) => {
-		throw i(t) ? (n.refuse(e, r, t.message.replace("like counter: ", ""), !1), n.errorOf(e) ?? new A("failed", "the ticket has changed", 0, t.status)) : t;
-	});
+async function o1(e, { liked: t, until: n }) {
+	if (!t) return m(U, this).write("DELETE", e);
+	let { tickets: r } = this.counter;
+	return r.spend(e, "like", (t) => m(U, this).write("PUT", e, t), !!(n ?? r.renewal));
 }
-async function eg(e) {
+async function s1(e) {
 	let { id: t, choice: n, count: r } = e;
-	if (em(e) && r.agrees(n.liked)) return nm(e, m(J, this), Date.now());
+	if (tg(e) && r.agrees(n.liked)) return ig(e, m(W, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [m(q, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(q, this).receipt;
-	o && s && nm(e, m(J, this), Date.now()), p(X, this, Z).call(this, e);
+	let [{ receipt: i }, { liked: a }] = [m(U, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(U, this).receipt;
+	o && s && ig(e, m(W, this), Date.now()), p(K, this, q).call(this, e);
 }
-async function tg(e, t, n) {
-	let r = Date.now(), i = await m(q, this).check(e, n).catch((e) => e), a = !!n && m(q, this).abandoned(n, r);
+async function c1(e, t, n) {
+	let r = Date.now(), i = await m(U, this).check(e, n).catch((e) => e), a = !!n && m(U, this).abandoned(n, r);
 	for (let n of e) {
-		let e = i instanceof A ? i : {
+		let e = i instanceof E ? i : {
 			liked: i.liked.includes(n),
 			stale: i.stale,
 			abandoned: a
-		}, o = m(Y, this).get(n);
+		}, o = m(G, this).get(n);
 		if (!o) continue;
 		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(X, this, Z).call(this, o), c.held?.others === void 0 && _p(o) < 1e400 && this.counter.refresh?.(n);
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(K, this, q).call(this, o), c.held?.others === void 0 && eg(o) < 1e400 && this.counter.refresh?.(n);
 	}
 }
 // client/src/default-viewers.ts
-var ng = globalThis, rg = ng[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
-function ig(e) {
-	let t = sa(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = rg.get(t) ?? new _m({ gateway: t });
-	return rg.set(t, n), n;
+var l1 = globalThis, u1 = l1[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function d1(e) {
+	let t = ua(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = u1.get(t) ?? new i_({ gateway: t });
+	return u1.set(t, n), n;
 }
-var ag = 1e4, og = 4, sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakSet(), fg = class {
+// client/src/message.ts
+var f1 = "[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}", p1 = 1e4, m1 = 4, h1 = /* @__PURE__ */ new WeakMap(), g1 = /* @__PURE__ */ new WeakMap(), _1 = /* @__PURE__ */ new WeakMap(), e0 = /* @__PURE__ */ new WeakMap(), t0 = /* @__PURE__ */ new WeakSet(), n0 = class {
 	constructor(e) {
-		v(this, dg), O(this, "region", te("div", "status")), f(this, sg, te("span", "message")), f(this, cg, void 0), f(this, lg, void 0), f(this, ug, 0), h(cg, this, e), this.region.setAttribute("role", "status"), this.region.append(m(sg, this));
+		v(this, t0), T(this, "region", u("div", "status")), f(this, h1, u("span", "message")), f(this, g1, void 0), f(this, _1, void 0), f(this, e0, 0), h(g1, this, e), this.region.setAttribute("role", "status"), this.region.append(m(h1, this));
 	}
 	say(e) {
-		if (clearTimeout(m(lg, this)), m(ug, this) && cancelAnimationFrame(m(ug, this)), m(sg, this).textContent = "", !e) return m(sg, this).removeAttribute("popover");
-		h(lg, this, setTimeout(() => this.say(""), ag)), "showPopover" in m(sg, this) && getComputedStyle(m(sg, this)).position === "fixed" && p(dg, this, pg).call(this), m(sg, this).textContent = e;
+		if (clearTimeout(m(_1, this)), m(e0, this) && cancelAnimationFrame(m(e0, this)), m(h1, this).textContent = "", !e) return m(h1, this).removeAttribute("popover");
+		h(_1, this, setTimeout(() => this.say(""), p1)), "showPopover" in m(h1, this) && getComputedStyle(m(h1, this)).position === "fixed" && p(t0, this, r0).call(this), m(h1, this).textContent = e;
 	}
 };
-function pg() {
-	let e = m(sg, this);
-	if (h(ug, this, requestAnimationFrame(() => p(dg, this, pg).call(this))), !e.isConnected) return;
+function r0() {
+	let e = m(h1, this);
+	if (h(e0, this, requestAnimationFrame(() => p(t0, this, r0).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = m(cg, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - og);
-	e.style.setProperty("--x", `${Math.max(og, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = m(g1, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - m1);
+	e.style.setProperty("--x", `${Math.max(m1, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var mg = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", hg = {
+var i0 = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}" + f1 + "@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", a0 = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like.",
 	ticket: "Reload the page to like."
-}, gg = /* @__PURE__ */ new Set(), _g, e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakMap(), a_ = /* @__PURE__ */ new WeakMap(), o_ = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), s_ = /* @__PURE__ */ new WeakMap(), c_ = /* @__PURE__ */ new WeakMap(), l_ = /* @__PURE__ */ new WeakMap(), u_ = /* @__PURE__ */ new WeakMap(), d_ = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), f_ = class extends s {
+}, o0 = /* @__PURE__ */ new Set(), s0, c0 = /* @__PURE__ */ new WeakMap(), l0 = /* @__PURE__ */ new WeakMap(), u0 = /* @__PURE__ */ new WeakMap(), d0 = /* @__PURE__ */ new WeakMap(), f0 = /* @__PURE__ */ new WeakMap(), p0 = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), m0 = /* @__PURE__ */ new WeakMap(), h0 = /* @__PURE__ */ new WeakMap(), g0 = /* @__PURE__ */ new WeakMap(), _0 = /* @__PURE__ */ new WeakMap(), ev = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakSet(), tv = class extends fc {
 	constructor(...e) {
-		super(...e), v(this, $), f(this, e_, void 0), f(this, t_, void 0), f(this, n_, void 0), f(this, r_, {}), f(this, i_, {}), f(this, a_, !1), f(this, o_, {}), f(this, Q, {}), f(this, s_, !1), f(this, c_, !1), f(this, l_, void 0), f(this, u_, void 0), f(this, d_, void 0);
+		super(...e), v(this, Y), f(this, c0, void 0), f(this, l0, void 0), f(this, u0, {}), f(this, d0, {}), f(this, f0, !1), f(this, p0, {}), f(this, J, {}), f(this, m0, !1), f(this, h0, !1), f(this, g0, void 0), f(this, _0, void 0), f(this, ev, void 0);
 	}
 	static get viewer() {
-		return _g;
+		return s0;
 	}
 	static set viewer(e) {
-		_g = e;
-		for (let e of gg) p($, e, g_).call(e);
+		s0 = e;
+		for (let e of o0) p(Y, e, iv).call(e);
 	}
 	get viewer() {
-		return m(e_, this) ? m(e_, this) : _g && !((e) => [...rg.values()].includes(e))(_g) || this.gateway === null ? _g : ig(this.gateway);
+		return m(c0, this) ? m(c0, this) : s0 && !((e) => [...u1.values()].includes(e))(s0) || this.gateway === null ? s0 : d1(this.gateway);
 	}
 	set viewer(e) {
-		e !== m(e_, this) && (h(e_, this, e), p($, this, g_).call(this));
-	}
-	get video() {
-		return this.getAttribute("video");
-	}
-	set video(e) {
-		h(t_, this, e), d(this, "video", e);
-	}
-	get ticket() {
-		return this.getAttribute("ticket");
-	}
-	set ticket(e) {
-		d(this, "ticket", e);
-	}
-	get gateway() {
-		return this.getAttribute("gateway");
-	}
-	set gateway(e) {
-		d(this, "gateway", e);
+		e !== m(c0, this) && (h(c0, this, e), p(Y, this, iv).call(this));
 	}
 	get disabled() {
 		return this.hasAttribute("disabled");
@@ -1950,106 +2123,103 @@ var mg = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"gateway",
 			"viewer",
 			"disabled"
-		]), m(n_, this) ?? h(n_, this, p($, this, m_).call(this)), gg.add(this), p($, this, __).call(this);
+		]), m(l0, this) ?? h(l0, this, p(Y, this, nv).call(this)), o0.add(this), p(Y, this, av).call(this);
 	}
 	disconnectedCallback() {
-		gg.delete(this), p($, this, g_).call(this);
+		o0.delete(this), p(Y, this, iv).call(this);
 	}
 	formDisabledCallback() {
-		m(n_, this) && (m(n_, this).button.disabled = this.disabled || this.matches(":disabled"));
+		m(l0, this) && (m(l0, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		m(s_, this) || (e === "disabled" && !ae(n) && (this.disabled = !1), e === "pressed" && (m(i_, this).liked = h(a_, this, ae(n))), e === "total" && (m(i_, this).total = se(n)), p($, this, g_).call(this));
+		m(m0, this) || (e === "disabled" && !ie(n) && (this.disabled = !1), e === "pressed" && (m(d0, this).liked = h(f0, this, ie(n))), e === "total" && (m(d0, this).total = oe(n)), p(Y, this, iv).call(this));
 	}
 	focus(e) {
-		m(n_, this)?.button.focus(e);
+		m(l0, this)?.button.focus(e);
 	}
 };
-function p_() {
-	return ie(this, m(t_, this));
-}
-function m_() {
-	let e = te("button", "button"), t = {
+function nv() {
+	let e = u("button", "button"), t = {
 		button: e,
 		heart: ne(),
-		label: te("span", "label"),
-		count: te("span", "count"),
-		message: new fg(e)
+		label: u("span", "label"),
+		count: u("span", "count"),
+		message: new n0(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => p($, this, n1).call(this, e), l(this, mg, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => p(Y, this, cv).call(this, e), l(this, i0, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p($, this, n1).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p(Y, this, cv).call(this, t);
 	}), t;
 }
-function h_() {
-	let { button: e, label: t } = m(n_, this);
+function rv() {
+	let { button: e, label: t } = m(l0, this);
 	t.textContent = this.getAttribute("label") || "Like", d(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
-function g_() {
-	m(c_, this) || (h(c_, this, !0), queueMicrotask(() => {
-		h(c_, this, !1), p($, this, __).call(this);
+function iv() {
+	m(h0, this) || (h(h0, this, !0), queueMicrotask(() => {
+		h(h0, this, !1), p(Y, this, av).call(this);
 	}));
 }
-function __() {
-	let e = m(u_, this);
-	if (m(d_, this)?.call(this), h(u_, this, h(d_, this, void 0)), !gg.has(this)) return e && h(o_, this, {
-		liked: m(Q, this).liked,
-		total: m(Q, this).total
+function av() {
+	let e = m(_0, this);
+	if (m(ev, this)?.call(this), h(_0, this, h(ev, this, void 0)), !o0.has(this)) return e && h(p0, this, {
+		liked: m(J, this).liked,
+		total: m(J, this).total
 	}), e?.();
 	let [t, n, r, i] = [
-		p_.call(p($, this)),
+		this.videoId,
 		this.viewer,
-		m(r_, this),
-		e1.call(p($, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? m(i_, this) : {
-		...m(o_, this),
-		...m(i_, this)
+		m(u0, this),
+		ov.call(p(Y, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? m(d0, this) : {
+		...m(p0, this),
+		...m(d0, this)
 	};
-	m(i_, this).total !== void 0 && (o.liked ??= m(a_, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(Q, this).total) ?? o.total);
+	m(d0, this).total !== void 0 && (o.liked ??= m(f0, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(J, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || p($, this, i1).call(this, ""), h(r_, this, {
+	s || p(Y, this, dv).call(this, ""), h(u0, this, {
 		id: t,
 		viewer: n
-	}), h(o_, this, o), h(i_, this, {}), p($, this, h_).call(this), this.formDisabledCallback(), p($, this, t1).call(this, s ? m(Q, this) : o), t !== void 0 && n && (h(u_, this, n.follow(t, (e) => p($, this, t1).call(this, e), {
+	}), h(p0, this, o), h(d0, this, {}), p(Y, this, rv).call(this), this.formDisabledCallback(), p(Y, this, sv).call(this, s ? m(J, this) : o), t !== void 0 && n && (h(_0, this, n.follow(t, (e) => p(Y, this, sv).call(this, e), {
 		count: i,
-		live: !oe(this, "live"),
+		live: !ae(this, "live"),
 		initial: o,
 		ticket: this.ticket
-	})), i && h(d_, this, fe(this, () => n.counter.prefer(t)))), e?.();
+	})), i && h(ev, this, de(this, () => n.counter.prefer(t)))), e?.();
 }
-function e1() {
-	return !oe(this, "count");
+function ov() {
+	return !ae(this, "count");
 }
-function t1(e) {
-	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = m(n_, this), u = m(Q, this);
-	h(Q, this, e), d(c, "aria-pressed", !!t), d(l, "fill", t ? "currentColor" : "none"), ee.textContent = e1.call(p($, this)) ? le(this, n) : "", h(s_, this, !0);
+function sv(e) {
+	let { liked: t, total: n, stale: r, pending: a, delayed: o, signedOut: s, error: c } = e, { button: l, heart: ee, count: te } = m(l0, this), u = m(J, this);
+	h(J, this, e), d(l, "aria-pressed", !!t), d(ee, "fill", t ? "currentColor" : "none"), te.textContent = ov.call(p(Y, this)) ? ce(this, n) : "", h(m0, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
-		pending: i,
-		delayed: a,
+		pending: a,
+		delayed: o,
 		stale: r,
-		"signed-out": o
+		"signed-out": s
 	})) d(this, e, n ? "" : null);
-	d(this, "error", s?.message), pe(this, s, u.error), this.hasAttribute("tabindex") || (this.tabIndex = 0), h(s_, this, !1);
-	let te = !t != !u.liked;
-	(te || !a != !u.delayed) && p($, this, i1).call(this, a ? p($, this, r1).call(this, "delayed") : ""), te && u.pending && !i && s && "kind" in s && p($, this, i1).call(this, p($, this, r1).call(this, s.kind)), s && s.message !== u.error?.message && me(this, s);
+	d(this, "error", c?.message), fe(this, c, u.error), this.hasAttribute("tabindex") || (this.tabIndex = 0), h(m0, this, !1);
+	let ne = !t != !u.liked;
+	(ne || !o != !u.delayed || i(c) !== i(u.error) && (o || !c)) && p(Y, this, lv).call(this), ne && u.pending && !a && c && "kind" in c && p(Y, this, dv).call(this, p(Y, this, uv).call(this, c.kind)), c && c.message !== u.error?.message && pe(this, c);
 }
-function n1(e) {
+function cv(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), m(c_, this) && p($, this, __).call(this);
-	let { id: t, viewer: n } = m(r_, this);
-	if (p($, this, i1).call(this, m(Q, this).delayed ? p($, this, r1).call(this, "delayed") : ""), t === void 0 || !n) return p($, this, t1).call(this, {
-		...m(Q, this),
+	})(e), m(h0, this) && p(Y, this, av).call(this);
+	let { id: t, viewer: n } = m(u0, this);
+	if (p(Y, this, lv).call(this), t === void 0 || !n) return p(Y, this, sv).call(this, {
+		...m(J, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(m(l_, this)?.id !== t || m(l_, this).ended) && h(l_, this, {
+	(m(g0, this)?.id !== t || m(g0, this).ended) && h(g0, this, {
 		id: t,
-		before: m(Q, this).liked
+		before: m(J, this).liked
 	});
-	let r = m(l_, this);
-	h(o_, this, {}), n.toggle(t).then((e) => {
+	let r = m(g0, this);
+	h(p0, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -2061,20 +2231,24 @@ function n1(e) {
 		}));
 	}, (e) => {
 		let { kind: n = "failed", remedy: i } = e;
-		r.ended = !0, t === p_.call(p($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
+		r.ended = !0, t === this.videoId && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && o("warn", i), n === "failed" && m(Q, this).signedOut && me(this, e), p($, this, i1).call(this, p($, this, r1).call(this, n)));
+		}))) && (i && o("warn", i), n === "failed" && m(J, this).signedOut && pe(this, e), p(Y, this, dv).call(this, p(Y, this, uv).call(this, n)));
 	});
 }
-function r1(e) {
-	return this.getAttribute(`${e}-text`) ?? hg[e];
+function lv() {
+	let { delayed: e, error: t } = m(J, this), n = i(t) && !m(u0, this).viewer?.counter.tickets.renewal;
+	p(Y, this, dv).call(this, e ? p(Y, this, uv).call(this, n ? "ticket" : "delayed") : "");
 }
-function i1(e) {
-	m(n_, this).message.say(e);
+function uv(e) {
+	return this.getAttribute(`${e}-text`) ?? a0[e];
 }
-O(f_, "observedAttributes", [
+function dv(e) {
+	m(l0, this).message.say(e);
+}
+T(tv, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -2094,10 +2268,272 @@ O(f_, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), O(f_, "formAssociated", !0);
+]), T(tv, "formAssociated", !0);
 // client/src/button.ts
-var a1 = e("like-button", f_), 
+var fv = e("like-button", tv), 
+// client/src/taps.ts
+pv = 1e3, mv = 3e3, hv = 3e3, gv = {
+	first: 500,
+	last: 15e3
+}, _v = /* @__PURE__ */ new WeakMap(), ey = /* @__PURE__ */ new WeakMap(), ty = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakSet(), sy = class {
+	constructor(e, t) {
+		v(this, oy), f(this, _v, void 0), f(this, ey, void 0), f(this, ty, 0), f(this, X, []), f(this, ny, 0), f(this, ry, 0), f(this, iy, 0), f(this, ay, 1e400), T(this, "delayed", !1), T(this, "error", void 0), h(_v, this, e), h(ey, this, t);
+	}
+	get waiting() {
+		return m(X, this).reduce((e, { parcel: t }) => e + t.count, m(ty, this));
+	}
+	get due() {
+		return this.waiting === 0 ? 1e400 : Math.min(cy.call(p(oy, this)) ? 1e400 : m(ny, this), this.delayed ? 1e400 : m(ay, this));
+	}
+	tap(e) {
+		var t, n;
+		return this.error = this.waiting < 3e3 ? void 0 : new E("failed", `${mv} hearts wait already`), !this.error && (h(ty, this, (t = m(ty, this), n = t++, t)), n === 0 && m(iy, this) === 0 && h(ny, this, Math.max(m(ry, this), e + pv)), !0);
+	}
+	hurry() {
+		m(iy, this) > 0 && h(ny, this, m(ry, this));
+	}
+	next(e) {
+		if (e >= m(ay, this) && (this.delayed = !0), !(cy.call(p(oy, this)) || e < m(ny, this))) return p(oy, this, dy).call(this, e), m(X, this).length === 0 && m(ty, this) > 0 && p(oy, this, ly).call(this), m(X, this)[0] && p(oy, this, uy).call(this, m(X, this)[0], e);
+	}
+	leave(e) {
+		for (p(oy, this, dy).call(this, e); m(ty, this) > 0;) p(oy, this, ly).call(this);
+		return m(X, this).filter(({ underWay: e }) => !e).map((t) => p(oy, this, uy).call(this, t, e));
+	}
+	answered(e, t, n, r) {
+		var a, o;
+		let s = m(X, this).find((t) => t.parcel === e);
+		s.underWay = !1, t?.retryAfter === void 0 ? (h(iy, this, 0), this.delayed = !1, h(ay, this, 1e400), h(X, this, m(X, this).filter((e) => e !== s)), this.error = t ?? this.error) : (t.status !== 429 && !i(t) && (s.doubted = Math.min(s.doubted, n)), i(t) || (this.delayed = !0), h(ry, this, r + t.retryAfter), h(ny, this, r + Math.max(t.retryAfter, Math.min(gv.first * 2 ** (h(iy, this, (a = m(iy, this), o = a++, a)), o), gv.last)) * (1 + m(_v, this).call(this) / 2)));
+	}
+};
+function cy() {
+	return m(X, this).some(({ underWay: e }) => e);
+}
+function ly() {
+	let e = Math.min(m(ty, this), 50);
+	h(ty, this, m(ty, this) - e), m(X, this).push({
+		parcel: {
+			count: e,
+			key: m(ey, this).call(this)
+		},
+		underWay: !1,
+		doubted: 1e400
+	});
+}
+function uy(e, t) {
+	return e.underWay = !0, h(ay, this, Math.min(m(ay, this), t + hv)), e.parcel;
+}
+function dy(e) {
+	let t = m(X, this).filter(({ underWay: t, doubted: n }) => t || e < n + 48e4);
+	t.length !== m(X, this).length && (h(X, this, t), this.error = new E("failed", "some hearts could not be confirmed, and may not count"), this.waiting > 0 || (h(iy, this, 0), this.delayed = !1, h(ay, this, 1e400)));
+}
+// client/src/hearts.ts
+var fy = 1e4, py = () => globalThis.navigator?.onLine === !1, Z = /* @__PURE__ */ new WeakMap(), my = /* @__PURE__ */ new WeakMap(), hy = /* @__PURE__ */ new WeakMap(), gy = /* @__PURE__ */ new WeakMap(), _y = /* @__PURE__ */ new WeakMap(), e2 = /* @__PURE__ */ new WeakMap(), t2 = /* @__PURE__ */ new WeakMap(), n2 = /* @__PURE__ */ new WeakMap(), r2 = /* @__PURE__ */ new WeakMap(), i2 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), a2 = class {
+	constructor(e, { gateway: t, api: n, counter: r, ticket: i } = {}) {
+		v(this, Q), T(this, "counter", void 0), f(this, Z, void 0), f(this, my, void 0), f(this, hy, new sy(Math.random, fa)), f(this, gy, /* @__PURE__ */ new Set()), f(this, _y, void 0), f(this, e2, void 0), f(this, t2, -1e400), f(this, n2, 0), f(this, r2, void 0), f(this, i2, void 0), h(Z, this, ot([e], g)[0]), h(my, this, new _m(t, n)), m(my, this).prepare(), this.counter = r ?? cc(m(my, this).gateway), this.counter.tickets.offer(m(Z, this), i);
+	}
+	tap() {
+		m(hy, this).waiting === 0 && this.counter.tickets.retry(m(Z, this), "hearts");
+		let e = m(hy, this).tap(Date.now());
+		return e && m(_y, this) && h(t2, this, o2.call(p(Q, this)) + 1), p(Q, this, s2).call(this), e;
+	}
+	follow(e) {
+		let t = { changed: e };
+		m(gy, this).add(t);
+		let n = (e, t) => {
+			h(_y, this, e), h(e2, this, t), p(Q, this, s2).call(this);
+		}, r = this.counter.followTotals(m(Z, this), n, (e) => n(m(_y, this), e)), i = this.counter.tickets.keep(m(Z, this), () => p(Q, this, u2).call(this));
+		return p(Q, this, u2).call(this), () => {
+			r(), i(), m(gy, this).delete(t);
+		};
+	}
+};
+function o2() {
+	return m(_y, this) && Math.max(m(_y, this).total, m(t2, this));
+}
+function s2() {
+	let [e, t] = [m(hy, this), Date.now()], n = e.next(t);
+	n && p(Q, this, c2).call(this, n), e.waiting > 0 ? m(i2, this) ?? h(i2, this, p(Q, this, l2).call(this)) : (m(i2, this)?.call(this), h(i2, this, void 0), (t >= m(n2, this) || e.error) && h(t2, this, -1e400)), clearTimeout(m(r2, this));
+	let r = e.waiting === 0 && m(t2, this) > -1e400 ? m(n2, this) : e.due;
+	r < 1e400 && h(r2, this, setTimeout(() => p(Q, this, s2).call(this), r - t)), p(Q, this, u2).call(this);
+}
+async function c2(e) {
+	let [t, n, r] = [
+		m(Z, this),
+		Date.now(),
+		py()
+	], a = await this.counter.tickets.spend(t, "hearts", async (n) => {
+		let { stored: r } = await m(my, this).send("POST", "/likes", void 0, { likes: [{
+			video: t,
+			...e,
+			ticket: n
+		}] }).catch((e) => g(!n && e.status === 401 ? new E("ticket", "none allows hearts") : e));
+		if (!r) throw new E("failed", "the answer is not that of the API", 0);
+	}, !0).then(() => void 0, (e) => e);
+	a ? _ && a.retryAfter !== void 0 && !i(a) && o("warn", a.message) : h(n2, this, Date.now() + fy), m(hy, this).answered(e, a, r && py() ? 1e400 : n, Date.now()), p(Q, this, s2).call(this);
+}
+function l2() {
+	let { tickets: e } = this.counter, t = () => {
+		m(hy, this).hurry(), p(Q, this, s2).call(this);
+	}, n = () => {
+		for (let e of m(hy, this).leave(Date.now())) p(Q, this, c2).call(this, e);
+	}, r = e.keep(m(Z, this), () => (!e.lackOf(m(Z, this), "hearts") || e.denies(m(Z, this), "hearts")) && t()), i = new AbortController();
+	return _ && (addEventListener("online", t, i), addEventListener("pagehide", n, i), _.addEventListener("visibilitychange", () => _.hidden ? n() : t(), i)), () => {
+		r(), i.abort();
+	};
+}
+function u2() {
+	let { waiting: e, delayed: t } = m(hy, this), n = this.counter.tickets.errorOf(m(Z, this), "hearts", "see") ?? [m(hy, this).error, m(e2, this)].find((e) => e && !i(e)), r = {
+		total: o2.call(p(Q, this)),
+		stale: !!m(_y, this) && (m(_y, this).stale || !!m(e2, this)),
+		pending: e > 0,
+		delayed: t,
+		error: n
+	}, a = JSON.stringify({
+		...r,
+		error: n?.message
+	});
+	for (let e of m(gy, this)) e.last !== a && (e.last = a, queueMicrotask(() => m(gy, this).has(e) && e.changed(r)));
+}
+var d2 = 24, f2 = 6, p2 = 900, m2 = /* @__PURE__ */ new WeakSet(), h2 = class {
+	constructor() {
+		v(this, m2), T(this, "region", u("span", "rising"));
+	}
+	add(e, t) {
+		if (document.hidden || !globalThis.matchMedia?.("(prefers-reduced-motion:no-preference)").matches) return;
+		let n = d2 - this.region.childElementCount - (t ? 0 : f2);
+		for (let r = Math.min(e, f2, n); r > 0; r--) p(m2, this, g2).call(this, t, t || e === 1 ? 0 : p2 * Math.random());
+	}
+};
+function g2(e, t) {
+	let n = ne();
+	n.setAttribute("part", "rising-heart");
+	let [r, i, a] = [
+		2 * Math.random() - 1,
+		e ? 1.15 : .65 + .3 * Math.random(),
+		6 + 2 * Math.random()
+	], o = (e, t, n) => `translate(${r * e}em,${-a * t}em) rotate(${r * e * 14}deg) scale(${i * n})`;
+	e || (n.style.filter = `hue-rotate(${Math.round(80 * Math.random() - 45)}deg) brightness(1.2)`), this.region.append(n);
+	let s = n.animate([
+		{
+			transform: o(0, 0, .3),
+			opacity: 0
+		},
+		{
+			transform: o(.7, .16, 1),
+			opacity: 1,
+			offset: .12
+		},
+		{
+			transform: o(1.3, .62, 1),
+			opacity: .85,
+			offset: .58
+		},
+		{
+			transform: o(.7, 1, .85),
+			opacity: 0
+		}
+	], {
+		duration: 1800 + 600 * Math.random(),
+		delay: t
+	});
+	s.onfinish = s.oncancel = () => n.remove();
+}
+// client/src/like-hearts-element.ts
+var _2, e4 = ":host{position:relative;display:inline-flex;align-items:center}:host([hidden]),[part=message]:empty{display:none!important}button{display:grid;place-items:center;flex:none;width:max(44px,2.75em);height:max(44px,2.75em);padding:0;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation;-webkit-tap-highlight-color:#0000}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.5em;height:1.5em;color:var(--like-color,#d6336c);fill:currentColor;stroke:none}[part=count]{margin-inline:.6em .3em;font-variant-numeric:tabular-nums;white-space:nowrap;-webkit-user-select:none;user-select:none}:host([stale]) [part=count]{opacity:.6}[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;margin-inline-end:1.5em;flex:none;pointer-events:none}[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}" + f1 + "@media(prefers-reduced-motion:no-preference){button svg{transition:scale .15s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){svg{color:Highlight}}", t4 = {
+	delayed: "Not sent yet. Your hearts will be sent later.",
+	failed: "Some hearts were not saved.",
+	ticket: "Reload the page to send hearts."
+}, n4 = /* @__PURE__ */ new WeakMap(), r4 = /* @__PURE__ */ new WeakMap(), i4 = /* @__PURE__ */ new WeakMap(), a4 = /* @__PURE__ */ new WeakMap(), o4 = /* @__PURE__ */ new WeakMap(), s4 = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), c4 = class extends fc {
+	constructor(...e) {
+		super(...e), v(this, $), f(this, n4, void 0), f(this, r4, {}), f(this, i4, {}), f(this, a4, 0), f(this, o4, !1), f(this, s4, void 0);
+	}
+	connectedCallback() {
+		re(this, [
+			"video",
+			"ticket",
+			"gateway"
+		]), m(n4, this) ?? h(n4, this, p($, this, l4).call(this)), p($, this, d4).call(this);
+	}
+	disconnectedCallback() {
+		p($, this, u4).call(this);
+	}
+	attributeChangedCallback() {
+		m(n4, this) && p($, this, u4).call(this);
+	}
+};
+function l4() {
+	let e = {
+		button: u("button", "button"),
+		count: u("span", "count"),
+		rising: new h2()
+	}, t = new n0(e.button);
+	return e.count.id = "count", e.button.setAttribute("aria-describedby", "count"), e.button.append(ne()), e.button.onclick = () => p($, this, p4).call(this), l(this, e4, e.button, e.count, e.rising.region, t.region), {
+		...e,
+		message: t
+	};
+}
+function u4() {
+	m(o4, this) || (h(o4, this, !0), queueMicrotask(() => {
+		h(o4, this, !1), p($, this, d4).call(this);
+	}));
+}
+function d4() {
+	let e = m(s4, this);
+	h(s4, this, void 0), this.isConnected && p($, this, f4).call(this), e?.();
+}
+function f4() {
+	let { button: e, message: t } = m(n4, this);
+	e.disabled = ie(this.getAttribute("disabled")), e.setAttribute("aria-label", `${this.getAttribute("label") || "Send a heart"} ${this.getAttribute("subject") ?? ""}`.trim());
+	let [n, r] = [this.videoId, this.gateway ?? _2.defaultGateway];
+	if (n !== m(r4, this).id || r !== m(r4, this).gateway) {
+		h(r4, this, {
+			id: n,
+			gateway: r
+		}), p($, this, m4).call(this, {}), t.say("");
+		try {
+			n !== void 0 && (m(r4, this).hearts = new a2(n, { gateway: r }));
+		} catch (e) {
+			p($, this, m4).call(this, { error: e });
+		}
+	}
+	p($, this, m4).call(this, m(i4, this));
+	let { hearts: i } = m(r4, this);
+	if (!i) return;
+	i.counter.setTicket(n, this.ticket);
+	let a = [i.follow((e) => p($, this, m4).call(this, e)), i.counter.prefer(n)];
+	h(s4, this, () => a.forEach((e) => e()));
+}
+function p4() {
+	var e;
+	if (m(o4, this) && p($, this, d4).call(this), !m(r4, this).hearts?.tap()) return p($, this, h4).call(this, "failed");
+	h(a4, this, (e = m(a4, this), ++e)), m(n4, this).rising.add(1, !0);
+}
+function m4(e) {
+	let [{ total: t, stale: n, pending: r, delayed: a, error: o }, s] = [e, m(i4, this)], { count: c, rising: l } = m(n4, this);
+	h(i4, this, e), c.textContent = ce(this, t), t !== void 0 && s.total !== void 0 && l.add(t - s.total - m(a4, this), !1), h(a4, this, 0);
+	for (let [e, t] of Object.entries({
+		pending: r,
+		delayed: a,
+		stale: n
+	})) d(this, e, t ? "" : null);
+	d(this, "error", o?.message), fe(this, o, s.error);
+	let ee = o && o.message !== s.error?.message, te = i(o) && !(r && m(r4, this).hearts?.counter.tickets.renewal);
+	s.pending && !r && o && "kind" in o ? p($, this, h4).call(this, te ? "ticket" : "failed") : (!a != !s.delayed || a && ee || s.error && !o) && p($, this, h4).call(this, a ? te ? "ticket" : "delayed" : void 0), ee && pe(this, o);
+}
+function h4(e) {
+	m(n4, this).message.say(e ? this.getAttribute(`${e}-text`) ?? t4[e] : "");
+}
+_2 = c4, T(c4, "observedAttributes", [
+	"video",
+	"ticket",
+	"gateway",
+	"label",
+	"subject",
+	"compact",
+	"lang",
+	"disabled"
+]), T(c4, "defaultGateway", "");
 // client/src/embed-button.ts
-o1 = import.meta.url;
-a1.viewer ??= ig(new URL(".", o1).href);
-export { a1 as LikeButtonElement, A as LikeError, _m as Viewer };
+var g4 = import.meta.url, _4 = new URL(".", g4).href;
+fv.viewer ??= d1(_4), c4.defaultGateway = _4, e("like-hearts", c4);
+export { a2 as Hearts, fv as LikeButtonElement, E as LikeError, i_ as Viewer, sl as renewTickets };

@@ -5,32 +5,32 @@ function g(e) {
 	} catch {}
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
-function q(e) {
+function H(e) {
 	"@babel/helpers - typeof";
-	return q = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+	return H = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
 		return typeof e;
 	} : function(e) {
 		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
-	}, q(e);
+	}, H(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function Q(e, t, n) {
+function q(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
 		var t = (
 		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
 		function(e, t) {
-			if (q(e) != "object" || !e) return e;
+			if (H(e) != "object" || !e) return e;
 			var n;
 			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
 				var r = n.call(e, t);
-				if (q(r) != "object") return r;
+				if (H(r) != "object") return r;
 				throw TypeError("@@toPrimitive must return a primitive value.");
 			}
 			return String(e);
 		})(e, "string");
-		return q(t) == "symbol" ? t : t + "";
+		return H(t) == "symbol" ? t : t + "";
 	})(t)) in e ? Object.defineProperty(e, t, {
 		value: n,
 		enumerable: !0,
@@ -39,9 +39,9 @@ function Q(e, t, n) {
 	}) : e[t] = n, e;
 }
 // client/src/like-error.ts
-var r = class extends Error {
+var ed = class extends Error {
 	constructor(e, t, n, r) {
-		super(`like counter: ${t}`), Q(this, "kind", void 0), Q(this, "retryAfter", void 0), Q(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
+		super(`like counter: ${t}`), q(this, "kind", void 0), q(this, "retryAfter", void 0), q(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
 	}
 }, i = (e) => e?.kind === "ticket", 
 // client/src/log.ts
@@ -50,8 +50,8 @@ function o(e, t, ...n) {
 	a.has(String(t)) || (a.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
-var ee = globalThis.HTMLElement ?? Object;
-function s(e, t, ...n) {
+var s = globalThis.HTMLElement ?? Object;
+function c(e, t, ...n) {
 	let r = g(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
@@ -61,74 +61,74 @@ function s(e, t, ...n) {
 		mode: "open",
 		delegatesFocus: n[0]?.nodeName === "BUTTON"
 	});
-	i.append(...n), r && (i.adoptedStyleSheets = [r]), document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", () => ne(e)) : ne(e);
+	i.append(...n), r && (i.adoptedStyleSheets = [r]), document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", () => te(e)) : te(e);
 }
-var te = 30;
-function ne(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > te) && o("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+var ee = 30;
+function te(e) {
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > ee) && o("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
-function c(e, t, n) {
+function l(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
 }
-var re = (e) => e !== null && e !== "false", ie = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
-function ae(e) {
-	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ae(e.getRootNode().host));
+var ne = (e) => e !== null && e !== "false", re = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
+function ie(e) {
+	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ie(e.getRootNode().host));
 	return g(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
-var oe = /* @__PURE__ */ new WeakMap(), se;
+var ae = /* @__PURE__ */ new WeakMap(), oe;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
-function ce(e, t) {
+function se(e, t) {
 	if (t.has(e)) throw TypeError("Cannot initialize the same private elements twice on an object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldInitSpec.js
-function l(e, t, n) {
-	ce(e, t), t.set(e, n);
+function u(e, t, n) {
+	se(e, t), t.set(e, n);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/assertClassBrand.js
-function u(e, t, n) {
+function d(e, t, n) {
 	if (typeof e == "function" ? e === t : e.has(t)) return arguments.length < 3 ? t : n;
 	throw TypeError("Private element is not present on this object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldGet2.js
-function d(e, t) {
-	return e.get(u(e, t));
+function f(e, t) {
+	return e.get(d(e, t));
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldSet2.js
-function f(e, t, n) {
-	return e.set(u(e, t), n), n;
+function p(e, t, n) {
+	return e.set(d(e, t), n), n;
 }
 // client/src/backoff.ts
-var le = 5e3, ue = 6e4;
-function de({ headers: e }) {
+var ce = 5e3, le = 6e4;
+function ue({ headers: e }) {
 	let t = e.get("retry-after");
 	return Number(t) * 1e3 || Date.parse(t ?? "") - Date.now() || 0;
 }
-var p = /* @__PURE__ */ new WeakMap(), m = /* @__PURE__ */ new WeakMap(), et = class {
+var de = /* @__PURE__ */ new WeakMap(), et = /* @__PURE__ */ new WeakMap(), tt = class {
 	constructor() {
-		l(this, p, 0), l(this, m, 0);
+		u(this, de, 0), u(this, et, 0);
 	}
 	get waits() {
-		return Date.now() < d(m, this);
+		return Date.now() < f(et, this);
 	}
 	failed(e) {
 		var t, n;
-		let r = e instanceof Error && e.cause instanceof Response ? de(e.cause) : 0;
-		f(m, this, Date.now() + Math.max(r, Math.min(le * (2 ** (f(p, this, (t = d(p, this), n = t++, t)), n) - 1), ue)));
+		let r = e instanceof Error && e.cause instanceof Response ? ue(e.cause) : 0;
+		p(et, this, Date.now() + Math.max(r, Math.min(ce * (2 ** (p(de, this, (t = f(de, this), n = t++, t)), n) - 1), le)));
 	}
 	worked() {
-		f(p, this, f(m, this, 0));
+		p(de, this, p(et, this, 0));
 	}
 }, 
 // client/src/ids.ts
-tt = 128, nt = (e) => typeof e == "object" && e ? [...e] : [e], rt = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
-function it(e, t) {
-	return nt(e).flatMap((e) => {
-		let n = at(e);
-		return n === void 0 ? [String(e)] : (t(rt(e, n), String(e)), []);
+nt = 128, rt = (e) => typeof e == "object" && e ? [...e] : [e], it = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
+function at(e, t) {
+	return rt(e).flatMap((e) => {
+		let n = ot(e);
+		return n === void 0 ? [String(e)] : (t(it(e, n), String(e)), []);
 	});
 }
-function at(e) {
-	if (typeof e == "bigint" || Number.isSafeInteger(e)) return at(String(e));
+function ot(e) {
+	if (typeof e == "bigint" || Number.isSafeInteger(e)) return ot(String(e));
 	if (typeof e == "number") return "the number is not whole, or too large to be exact; pass the id as a string";
 	if (typeof e != "string") return "the id is neither a string nor a number";
 	if (e === "") return "the id is empty";
@@ -136,37 +136,37 @@ function at(e) {
 	if (/\p{Cs}/u.test(e)) return "the id has half of a surrogate pair";
 	if (/\p{Cc}/u.test(e)) return "the id has a control character";
 	let t = new TextEncoder().encode(e).length;
-	return t > tt ? `the id has ${t} bytes of UTF-8; the limit is ${tt}` : void 0;
+	return t > nt ? `the id has ${t} bytes of UTF-8; the limit is ${nt}` : void 0;
 }
-function ot(e) {
+function st(e) {
 	throw e;
 }
-var st = 7e3, h = (e) => encodeURIComponent(e).replaceAll("'", "%27");
-function ct(e, t) {
-	let [n, r] = [e.filter((e) => !e.includes(",")), e.filter((e) => e.includes(","))], i = [...n, ...r].map((e) => h(t?.(e)?.replaceAll(",", " ") ?? ""));
+var ct = 7e3, m = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function lt(e, t) {
+	let [n, r] = [e.filter((e) => !e.includes(",")), e.filter((e) => e.includes(","))], i = [...n, ...r].map((e) => m(t?.(e)?.replaceAll(",", " ") ?? ""));
 	return [
-		...n.length > 0 ? [`ids=${n.map(h).join(",")}`] : [],
-		...r.map((e) => `id=${h(e)}`),
+		...n.length > 0 ? [`ids=${n.map(m).join(",")}`] : [],
+		...r.map((e) => `id=${m(e)}`),
 		...i.some(Boolean) ? [`ticket=${i.join(",")}`] : []
 	].join("&");
 }
 // client/src/page.ts
-var lt = globalThis.document;
+var h = globalThis.document;
 async function ut(e) {
 	let t = await e.json();
 	return t?.as_of && (t.as_of = e.headers.get("counts-as-of") ?? t.as_of), t;
 }
 // client/src/connections.ts
-var dt = 4, en = 2, e = globalThis, tn = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), nn = /* @__PURE__ */ new Map(), rn = /* @__PURE__ */ new Set(), an, on = (e) => g(() => new URL(e, lt?.baseURI).origin) ?? "";
+var dt = 4, en = 2, e = globalThis, tn = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), nn = /* @__PURE__ */ new Map(), rn = /* @__PURE__ */ new Set(), an, on = (e) => g(() => new URL(e, h?.baseURI).origin) ?? "";
 function sn({ url: e, lowPriority: t }, n) {
 	let r = globalThis.window?.top;
 	if (!r) return !0;
 	if (r !== window && !(r.length > 0 && r[0] === window)) return !1;
-	let i = r === window ? dt : en, a = on(e), o = [...tn.values()].filter((e) => on(e.url) === a), ee = t && o.every((e) => e.lowPriority) ? 1 : 0;
-	if (o.length + ee < i) return !0;
+	let i = r === window ? dt : en, a = on(e), o = [...tn.values()].filter((e) => on(e.url) === a), s = t && o.every((e) => e.lowPriority) ? 1 : 0;
+	if (o.length + s < i) return !0;
 	if (a.startsWith("http:")) return !1;
-	let s = nn.get(a);
-	return s === void 0 ? (an ??= g(cn), rn.add(n), !1) : !s.startsWith("http/1");
+	let c = nn.get(a);
+	return c === void 0 ? (an ??= g(cn), rn.add(n), !1) : !c.startsWith("http/1");
 }
 function cn() {
 	let e = new PerformanceObserver((e) => {
@@ -182,25 +182,25 @@ function cn() {
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
 function _(e, t) {
-	ce(e, t), t.add(e);
+	se(e, t), t.add(e);
 }
 var ln = /* @__PURE__ */ new WeakMap(), un = /* @__PURE__ */ new WeakSet(), dn = class extends EventTarget {
 	constructor(e) {
-		super(), _(this, un), Q(this, "readyState", 0), Q(this, "onerror", void 0), l(this, ln, new AbortController());
+		super(), _(this, un), q(this, "readyState", 0), q(this, "onerror", void 0), u(this, ln, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		u(un, this, er).call(this, e).then(t, t);
+		d(un, this, er).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, d(ln, this).abort();
+		this.readyState = 2, f(ln, this).abort();
 	}
 };
 async function er(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: d(ln, this).signal
+		signal: f(ln, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -209,7 +209,7 @@ async function er(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) u(un, this, tr).call(this, e);
+		for (let e of a) d(un, this, tr).call(this, e);
 	}
 }
 function tr(e) {
@@ -217,75 +217,75 @@ function tr(e) {
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var nr = 20, rr = 5e3, ir = 3e4, ar = 2, or = () => !!g(() => navigator.serviceWorker.controller), sr = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakSet(), dr = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), ti = class {
+var nr = 20, rr = 5e3, ir = 3e4, ar = 2, or = () => !!g(() => navigator.serviceWorker.controller), sr = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakSet(), ei = /* @__PURE__ */ new WeakMap(), ti = /* @__PURE__ */ new WeakMap(), ni = class {
 	constructor(e, t = 5e3) {
-		_(this, ur), Q(this, "works", !1), l(this, v, void 0), l(this, cr, void 0), l(this, y, new et()), l(this, b, !1), l(this, x, void 0), l(this, S, 1e400), l(this, lr, void 0), l(this, C, void 0), l(this, dr, () => {
-			d(b, this) && this.open();
-		}), l(this, ei, () => {
-			f(lr, this, void 0);
-			let e = d(v, this).wanted();
-			if (lt?.removeEventListener("visibilitychange", d(ei, this)), e && lt?.addEventListener("visibilitychange", d(ei, this)), e && !lt?.hidden) return d(v, this).begin();
-			u(ur, this, ni).call(this), clearTimeout(d(C, this)), f(C, this, void 0), d(v, this).end?.();
-		}), f(v, this, e), f(cr, this, t);
+		_(this, dr), q(this, "works", !1), u(this, v, void 0), u(this, cr, void 0), u(this, lr, new tt()), u(this, y, !1), u(this, b, void 0), u(this, x, 1e400), u(this, ur, void 0), u(this, S, void 0), u(this, ei, () => {
+			f(y, this) && this.open();
+		}), u(this, ti, () => {
+			p(ur, this, void 0);
+			let e = f(v, this).wanted();
+			if (h?.removeEventListener("visibilitychange", f(ti, this)), e && h?.addEventListener("visibilitychange", f(ti, this)), e && !h?.hidden) return f(v, this).begin();
+			d(dr, this, ri).call(this), clearTimeout(f(S, this)), p(S, this, void 0), f(v, this).end?.();
+		}), p(v, this, e), p(cr, this, t);
 	}
 	get opened() {
-		return d(C, this) !== void 0;
+		return f(S, this) !== void 0;
 	}
 	update() {
-		d(lr, this) ?? f(lr, this, setTimeout(d(ei, this), nr));
+		f(ur, this) ?? p(ur, this, setTimeout(f(ti, this), nr));
 	}
 	open() {
-		u(ur, this, ni).call(this), this.opened || this.pollLater();
-		let e = d(v, this).url();
+		d(dr, this, ri).call(this), this.opened || this.pollLater();
+		let e = f(v, this).url();
 		if (!e) return !1;
 		let t = {
 			url: e,
-			lowPriority: d(v, this).lowPriority
+			lowPriority: f(v, this).lowPriority
 		};
-		f(b, this, d(y, this).waits || !sn(t, d(dr, this)));
-		let n = !d(b, this) && g(() => ((e) => or() ? new dn(e) : new EventSource(e))(e));
+		p(y, this, f(lr, this).waits || !sn(t, f(ei, this)));
+		let n = !f(y, this) && g(() => ((e) => or() ? new dn(e) : new EventSource(e))(e));
 		if (!n) return !1;
-		f(x, this, n), tn.set(this, t), f(S, this, Date.now() + ir);
-		let r = 1e400, i = () => f(S, this, Date.now() + ar * r);
+		p(b, this, n), tn.set(this, t), p(x, this, Date.now() + ir);
+		let r = 1e400, i = () => p(x, this, Date.now() + ar * r);
 		n.addEventListener("heartbeat", (e) => {
 			r = sr(e).every, i();
 		});
-		for (let [e, t] of Object.entries(d(v, this).events)) n.addEventListener(e, (e) => {
-			this.works = !0, d(y, this).worked(), i(), t(sr(e));
+		for (let [e, t] of Object.entries(f(v, this).events)) n.addEventListener(e, (e) => {
+			this.works = !0, f(lr, this).worked(), i(), t(sr(e));
 		});
 		return n.onerror = () => {
-			or() && n.close(), n.readyState === 2 && d(y, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, f(S, this, Date.now() + ir);
+			or() && n.close(), n.readyState === 2 && f(lr, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, p(x, this, Date.now() + ir);
 		}, !0;
 	}
-	pollLater(e = d(cr, this) * (1 + Math.random() / 2)) {
+	pollLater(e = f(cr, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(d(C, this)), f(C, this, setTimeout(() => {
+		clearTimeout(f(S, this)), p(S, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > d(S, this);
-			e && this.works && d(v, this).silent?.(), (e || d(b, this) || d(x, this)?.readyState === 2 || Date.now() > t + rr) && this.open(), d(v, this).poll();
+			let e = Date.now() > f(x, this);
+			e && this.works && f(v, this).silent?.(), (e || f(y, this) || f(b, this)?.readyState === 2 || Date.now() > t + rr) && this.open(), f(v, this).poll();
 		}, e));
 	}
 };
-function ni() {
-	d(x, this)?.close(), f(x, this, void 0), tn.delete(this), f(b, this, !1), f(S, this, 1e400), this.works = !1;
+function ri() {
+	f(b, this)?.close(), p(b, this, void 0), tn.delete(this), p(y, this, !1), p(x, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var ri = 100, ii = 5e3, w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), ai = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), si = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakSet(), ci = class {
+var ii = 100, ai = 5e3, C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), si = /* @__PURE__ */ new WeakMap(), ci = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), li = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakSet(), ui = class {
 	constructor(e) {
-		_(this, N), l(this, w, void 0), l(this, T, /* @__PURE__ */ new Map()), l(this, E, void 0), l(this, ai, new et()), l(this, oi, /* @__PURE__ */ new Set()), l(this, si, /* @__PURE__ */ new Set()), l(this, D, /* @__PURE__ */ new Set()), l(this, O, /* @__PURE__ */ new Map()), l(this, k, 0), l(this, A, void 0), l(this, j, !1), l(this, M, 0), f(w, this, e), f(E, this, new ti({
-			wanted: () => ta.call(u(N, this)),
-			begin: () => u(N, this, ui).call(this),
+		_(this, j), u(this, C, void 0), u(this, w, /* @__PURE__ */ new Map()), u(this, T, void 0), u(this, oi, new tt()), u(this, si, /* @__PURE__ */ new Set()), u(this, ci, /* @__PURE__ */ new Set()), u(this, E, /* @__PURE__ */ new Set()), u(this, li, /* @__PURE__ */ new Map()), u(this, D, 0), u(this, O, void 0), u(this, k, !1), u(this, A, 0), p(C, this, e), p(T, this, new ni({
+			wanted: () => ra.call(d(j, this)),
+			begin: () => d(j, this, ea).call(this),
 			end: () => this.end(),
-			url: () => (f(O, this, new Map([...d(D, this)].map((t) => [t, e.tickets.of(t)]))), d(D, this).size > 0 ? e.url([...d(D, this)]) : void 0),
+			url: () => (p(li, this, new Map([...f(E, this)].map((t) => [t, e.tickets.of(t, "see")]))), f(E, this).size > 0 ? e.url([...f(E, this)]) : void 0),
 			events: {
-				...Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => u(N, this, ia).call(this, t(e))])),
+				...Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => d(j, this, oa).call(this, t(e))])),
 				ticket_expired: ({ videos: t }) => {
-					for (let n of t) e.tickets.refuse(n, d(O, this).get(n), "it has expired", !0);
+					for (let n of t) e.tickets.refuse(n, "see", f(li, this).get(n), "it has expired");
 				}
 			},
 			silent: () => this.fresh(!0),
-			poll: () => u(N, this, ra).call(this, (e) => !d(E, this).works || !d(D, this).has(e))
-		})), e.tickets.listen((e) => u(N, this, li).call(this, e));
+			poll: () => d(j, this, aa).call(this, (e) => !f(T, this).works || !f(E, this).has(e))
+		})), e.tickets.listen((e) => d(j, this, di).call(this, e));
 	}
 	follow(e, t, n, r = !0) {
 		let i = {
@@ -293,127 +293,129 @@ var ri = 100, ii = 5e3, w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(it(e, (e, t) => a.push(setTimeout(() => la(i, e, t)))));
+		}, a = [], o = new Set(at(e, (e, t) => a.push(setTimeout(() => da(i, e, t)))));
 		for (let e of o) {
-			let n = d(T, this).get(e) ?? {
+			let n = f(w, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			d(T, this).set(e, n), n.likes && t(n.likes), n.followers.add(i), d(w, this).tickets.hides(e) && a.push(setTimeout(() => u(N, this, li).call(this, e)));
+			f(w, this).set(e, n), n.likes && t(n.likes), n.followers.add(i), f(C, this).tickets.hides(e) && a.push(setTimeout(() => d(j, this, di).call(this, e)));
 		}
-		return d(E, this).update(), () => {
+		let s = [...o].map((e) => f(C, this).tickets.keep(e));
+		return f(T, this).update(), () => {
+			for (let e of s) e();
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = d(T, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && d(T, this).delete(e);
+				let t = f(w, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && f(w, this).delete(e);
 			}
-			d(E, this).update();
+			f(T, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return d(si, this).add(t), u(N, this, ea).call(this, ri), () => void d(si, this).delete(t);
+		return f(ci, this).add(t), d(j, this, na).call(this, ii), () => void f(ci, this).delete(t);
 	}
 	end() {
-		clearTimeout(d(A, this)), f(A, this, void 0), f(k, this, 0);
+		clearTimeout(f(O, this)), p(O, this, void 0), p(D, this, 0);
 	}
 	async read(e, t) {
-		if (e.every((e) => d(w, this).tickets.hides(e)) || d(ai, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : d(w, this).cachedFor), r = d(M, this);
-		for (let t of e) d(oi, this).add(t);
+		if (e.every((e) => f(C, this).tickets.hides(e)) || f(oi, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : f(C, this).cachedFor), r = f(A, this);
+		for (let t of e) f(si, this).add(t);
 		try {
 			var i;
-			let r = await d(w, this).counts(e, (e, t) => u(N, this, aa).call(this, e, t), t);
-			return d(ai, this).worked(), f(M, this, (i = d(M, this), ++i)), u(N, this, ia).call(this, r, n), ta.call(u(N, this)) || d(E, this).update(), !r.stale && !e.some((e) => d(w, this).tickets.hides(e));
+			let r = await f(C, this).counts(e, (e, t) => d(j, this, sa).call(this, e, t), t);
+			return f(oi, this).worked(), p(A, this, (i = f(A, this), ++i)), d(j, this, oa).call(this, r, n), ra.call(d(j, this)) || f(T, this).update(), !r.stale && !e.some((e) => f(C, this).tickets.hides(e));
 		} catch (t) {
-			d(ai, this).failed(t), !d(E, this).works && r === d(M, this) && this.fresh(!0);
-			for (let n of e) u(N, this, aa).call(this, t, n);
+			f(oi, this).failed(t), !f(T, this).works && r === f(A, this) && this.fresh(!0);
+			for (let n of e) d(j, this, sa).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) d(oi, this).delete(t);
+			for (let t of e) f(si, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== d(j, this) && (f(j, this, e), this.showAll());
+		e !== f(k, this) && (p(k, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of d(T, this).values()) e.likes && u(N, this, oa).call(this, e, e.likes);
+		for (let e of f(w, this).values()) e.likes && d(j, this, ca).call(this, e, e.likes);
 	}
 };
-function li(e) {
-	let { tickets: t } = d(w, this), n = d(T, this).get(e);
-	if ((t.hides(e) || t.of(e) !== d(O, this).get(e)) && d(D, this).delete(e), n) {
-		t.hides(e) && (n.cutOff = !0, n.likes && u(N, this, oa).call(this, n, n.likes));
-		for (let r of [...n.followers]) t.hides(e) ? la(r, t.errorOf(e), e) : r.told.delete(e);
-		d(E, this).update();
-	}
+function di(e) {
+	let { tickets: t } = f(C, this), n = f(w, this).get(e);
+	if ((t.hides(e) || t.of(e, "see") !== f(li, this).get(e)) && f(E, this).delete(e), !n) return;
+	t.hides(e) && (n.cutOff = !0, n.likes && d(j, this, ca).call(this, n, n.likes));
+	let r = t.errorOf(e, "see");
+	for (let t of [...n.followers]) r ? da(t, r, e) : t.told.delete(e);
+	f(T, this).update();
 }
-function ui() {
-	let e = !d(E, this).opened;
-	u(N, this, di).call(this), u(N, this, ra).call(this, () => e);
+function ea() {
+	let e = !f(T, this).opened;
+	d(j, this, ta).call(this), d(j, this, aa).call(this, () => e);
 }
-function di() {
-	let { opened: e } = d(E, this), t = new Set([...d(si, this)].map(({ id: e }) => e)), n = u(N, this, na).call(this, ca), r = d(w, this).streamable(function(e, t) {
+function ta() {
+	let { opened: e } = f(T, this), t = new Set([...f(ci, this)].map(({ id: e }) => e)), n = d(j, this, ia).call(this, ua), r = f(C, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => d(D, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => f(E, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !d(D, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < d(k, this)) return u(N, this, ea).call(this, Math.min(d(k, this) - Date.now(), ii));
-		f(k, this, Date.now() + ii);
+		if (!r.some((e) => !f(E, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < f(D, this)) return d(j, this, na).call(this, Math.min(f(D, this) - Date.now(), ai));
+		p(D, this, Date.now() + ai);
 	}
-	f(D, this, new Set(r)), d(E, this).open();
-}
-function ea(e) {
-	d(E, this).opened && (d(A, this) ?? f(A, this, setTimeout(() => {
-		f(A, this, void 0), u(N, this, di).call(this);
-	}, e)));
-}
-function ta() {
-	return u(N, this, na).call(this, (e) => ca(e) || sa(e)).length > 0;
+	p(E, this, new Set(r)), f(T, this).open();
 }
 function na(e) {
-	return [...d(T, this)].flatMap(([t, n]) => !d(w, this).tickets.hides(t) && e(n, t) ? [t] : []);
+	f(T, this).opened && (f(O, this) ?? p(O, this, setTimeout(() => {
+		p(O, this, void 0), d(j, this, ta).call(this);
+	}, e)));
 }
-function ra(e) {
-	let t = u(N, this, na).call(this, (t, n) => !d(oi, this).has(n) && (sa(t) || ca(t) && e(n)));
-	this.read(t, d(E, this).works && t.some((e) => d(D, this).has(e)));
+function ra() {
+	return d(j, this, ia).call(this, (e) => ua(e) || la(e)).length > 0;
 }
-function ia({ videos: e, stale: t = d(j, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && d(E, this).works ? d(j, this) : t, n);
+function ia(e) {
+	return [...f(w, this)].flatMap(([t, n]) => !f(C, this).tickets.hides(t) && e(n, t) ? [t] : []);
+}
+function aa(e) {
+	let t = d(j, this, ia).call(this, (t, n) => !f(si, this).has(n) && (la(t) || ua(t) && e(n)));
+	this.read(t, f(T, this).works && t.some((e) => f(E, this).has(e)));
+}
+function oa({ videos: e, stale: t = f(k, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && f(T, this).works ? f(k, this) : t, n);
 	for (let t of e) {
-		let e = d(T, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), e.cutOff &&= d(w, this).tickets.hides(t.id), u(N, this, oa).call(this, e, t));
+		let e = f(w, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), e.cutOff &&= f(C, this).tickets.hides(t.id), d(j, this, ca).call(this, e, t));
 	}
 }
-function aa(e, t) {
-	let n = d(T, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) la(r, e, t);
+function sa(e, t) {
+	let n = f(w, this).get(t);
+	if (n && !n.likes && !f(C, this).tickets.hides(t)) for (let r of [...n.followers]) da(r, e, t);
 }
-function oa(e, t) {
+function ca(e, t) {
 	let n = this.shown({
 		...t,
-		stale: d(j, this) || !!e.cutOff
+		stale: f(k, this) || !!e.cutOff
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var sa = ({ likes: e, cutOff: t }) => !e || !!t, ca = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function la({ failed: e, told: t }, n, r) {
+var la = ({ likes: e, cutOff: t }) => !e || !!t, ua = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function da({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ua = ({ from: e, to: t }) => e || t ? "now" : "both", da = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
-function eo(e) {
+var eo = ({ from: e, to: t }) => e || t ? "now" : "both", to = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
+function no(e) {
 	if (!("videos" in e)) return e;
 	let { as_of: t, stale: n, ...r } = e;
 	return {
@@ -428,117 +430,173 @@ function eo(e) {
 	};
 }
 // client/src/requests.ts
-var to = 1e4, no = (e) => String(e).replace(/\/+$/, ""), 
+var ro = 1e4, io = (e) => new Promise((t, n) => {
+	let r = setTimeout(n, ro, "the function did not answer in time");
+	(async () => e())().then(t, n).finally(() => clearTimeout(r));
+}), ao = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/tickets.ts
-ro = (e) => Number.parseInt(e, 10) || 1e400, P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), io = class {
+oo = [
+	"see",
+	"like",
+	"hearts"
+], so = {
+	see: /^[\dsh]/,
+	like: /^[\dlm]/,
+	hearts: /^h/
+}, M = (e, t) => so[t].test(e), co = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), N = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, lo = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakSet(), uo = class {
 	constructor() {
-		_(this, I), l(this, P, /* @__PURE__ */ new Map()), l(this, F, /* @__PURE__ */ new Set());
+		_(this, P), q(this, "videos", /* @__PURE__ */ new Map()), u(this, lo, /* @__PURE__ */ new Set()), q(this, "renewal", void 0);
+	}
+	askAgain() {
+		for (let { needs: e } of this.videos.values()) for (let t of e.values()) t.state === "denied" && (t.state = "unmet");
+		this.renewal?.plan();
 	}
 	offer(e, t) {
-		if (!(t = t?.trim())) return;
-		let n = u(I, this, ao).call(this, e);
-		n.bad.has(t) || n.good.includes(t) || (n.good = [t, ...n.good].sort((e, t) => ro(t) - ro(e) || 0), n.error && (n.error = void 0, n.hidden = !1, u(I, this, oo).call(this, e)));
+		let n = t?.trim();
+		if (!n) return;
+		if (!co(n)) return o("warn", `like counter: a ticket is ignored, since it lacks the form EXPIRY.MAC: ${n.slice(0, 20)}…`);
+		let r = d(P, this, es).call(this, e);
+		if (r.bad.has(n) || r.good.includes(n)) return;
+		r.good = [n, ...r.good].sort((e, t) => N(t) - N(e) || 0), this.renewal?.plan();
+		let i = [...r.needs.keys()].filter((t) => this.of(e, t));
+		for (let e of i) r.needs.delete(e);
+		i.length > 0 && this.tell(e);
 	}
-	of(e) {
-		return d(P, this).get(e)?.good[0];
+	of(e, t) {
+		return this.videos.get(e)?.good.find((e) => M(e, t));
 	}
-	refuse(e, t, n, i) {
-		let a = u(I, this, ao).call(this, e);
-		a.bad.add(t), a.good = a.good.filter((e) => e !== t), a.good.length === 0 && (a.error ??= new r("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${n}`, void 0, 403), a.hidden ||= i), u(I, this, oo).call(this, e);
+	refuse(e, t, n, r) {
+		let i = d(P, this, es).call(this, e);
+		if (i.bad.add(n), i.good = i.good.filter((e) => e !== n), !this.of(e, t) && !i.needs.has(t)) {
+			let a = new ed("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
+			i.needs.set(t, {
+				error: a,
+				state: this.renewal ? "asked" : "unmet"
+			}), this.renewal?.refused(i, n);
+		}
+		this.tell(e);
 	}
-	errorOf(e) {
-		return d(P, this).get(e)?.error;
+	async spend(e, t, n, r) {
+		let a = this.of(e, t);
+		try {
+			if (!this.lackOf(e, t)) return await n(a);
+		} catch (n) {
+			if (!i(n)) throw n;
+			this.refuse(e, t, a, n.message.replace("like counter: ", ""));
+		}
+		let o = this.lackOf(e, t);
+		throw o && (!r || this.denies(e, t)) ? o : new ed("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
+	}
+	retry(e, t) {
+		this.videos.get(e)?.needs.delete(t);
+	}
+	lackOf(e, t) {
+		return this.videos.get(e)?.needs.get(t)?.error;
+	}
+	denies(e, t) {
+		return this.videos.get(e)?.needs.get(t)?.state === "denied";
+	}
+	errorOf(e, ...t) {
+		return t.map((t) => this.videos.get(e)?.needs.get(t)).find((e) => e && e.state !== "asked")?.error;
 	}
 	hides(e) {
-		return !!d(P, this).get(e)?.hidden;
+		return !!this.lackOf(e, "see");
+	}
+	keep(e, t) {
+		let [n, r] = [d(P, this, es).call(this, e), () => t?.()];
+		return n.users.add(r), this.renewal?.plan(), () => {
+			n.users.delete(r) && (n.users.size + n.good.length + n.bad.size === 0 && this.videos.delete(e), this.renewal?.plan());
+		};
 	}
 	listen(e) {
-		return d(F, this).add(e), () => void d(F, this).delete(e);
+		return f(lo, this).add(e), () => void f(lo, this).delete(e);
+	}
+	tell(e) {
+		for (let t of [...f(lo, this), ...d(P, this, es).call(this, e).users]) t(e);
 	}
 };
-function ao(e) {
-	let t = d(P, this).get(e) ?? {
+function es(e) {
+	let t = this.videos.get(e) ?? {
 		good: [],
-		bad: /* @__PURE__ */ new Set()
+		bad: /* @__PURE__ */ new Set(),
+		needs: /* @__PURE__ */ new Map(),
+		users: /* @__PURE__ */ new Set()
 	};
-	return d(P, this).set(e, t), t;
-}
-function oo(e) {
-	for (let t of [...d(F, this)]) t(e);
+	return this.videos.set(e, t), t;
 }
 // client/src/gateway.ts
-var so = (e) => ({
+var ts = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
 });
-async function co(e) {
+async function ns(e) {
 	let { detail: t, refused: n } = await e.json().catch(() => ({}));
 	return Object.assign(Error(`like counter: ${t ?? `the gateway answered ${e.status}`}`, { cause: e }), {
 		detail: t,
 		refused: n
 	});
 }
-var lo = (e) => e.toISOString?.() ?? String(e), uo = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakMap(), ts = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), ns = class {
+var rs = (e) => e.toISOString?.() ?? String(e), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), ss = class {
 	constructor(e = "", t = 200, n) {
-		_(this, R), Q(this, "tickets", new io()), l(this, uo, void 0), l(this, es, void 0), l(this, ts, void 0), l(this, L, (e) => this.tickets.of(e)), f(uo, this, no(e)), f(es, this, t), f(ts, this, n);
+		_(this, I), q(this, "tickets", new uo()), u(this, is, void 0), u(this, as, void 0), u(this, os, void 0), u(this, F, (e) => this.tickets.of(e, "see")), p(is, this, ao(e)), p(as, this, t), p(os, this, n);
 	}
 	setTicket(e, t) {
 		this.tickets.offer(String(e), t);
 	}
-	async counts(e, t = ot) {
-		let n = it(e, t), r = await u(R, this, rs).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
-		for (let e of n) i.has(e) || t(this.tickets.errorOf(e) ?? rt(e, "the gateway left it out; it may be older than this client"), e);
+	async counts(e, t = st) {
+		let n = at(e, t), r = await d(I, this, cs).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
+		for (let e of n) i.has(e) || t(this.tickets.lackOf(e, "see") ?? it(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...so(r)
+			...ts(r)
 		};
 	}
 	async history(e, t = {}) {
-		it([e], ot);
+		at([e], st);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return u(R, this, z).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return d(I, this, ls).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
 			tz: a,
-			ticket: d(L, this).call(this, String(e))
+			ticket: f(F, this).call(this, String(e))
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return it([e], ot), u(R, this, z).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return at([e], st), d(I, this, ls).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r,
-			ticket: d(L, this).call(this, String(e))
+			ticket: f(F, this).call(this, String(e))
 		});
 	}
 	async trending(e = {}) {
-		return eo(await u(R, this, z).call(this, "videos/trending", {
+		return no(await d(I, this, ls).call(this, "videos/trending", {
 			...e,
-			window: da(e),
-			of: ua(e)
+			window: to(e),
+			of: eo(e)
 		}));
 	}
 	async totals(e, t) {
-		let n = await u(R, this, rs).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
+		let n = await d(I, this, cs).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...so(n)
+			...ts(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return u(R, this, is).call(this, `${t}/stream?${ct(e, d(L, this))}&heartbeat=1`);
+		return d(I, this, us).call(this, `${t}/stream?${lt(e, f(F, this))}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return u(R, this, is).call(this, "videos/trending/stream", {
-			window: da(e),
+		return d(I, this, us).call(this, "videos/trending/stream", {
+			window: to(e),
 			limit: t,
 			tz: n,
 			from: r,
 			to: i,
 			prefix: a,
-			of: ua(e),
+			of: eo(e),
 			heartbeat: 1
 		});
 	}
@@ -546,109 +604,109 @@ var lo = (e) => e.toISOString?.() ?? String(e), uo = /* @__PURE__ */ new WeakMap
 		return function(e, t, n) {
 			let r = e.some((e) => n?.(e)), i = [], a = 1e400;
 			for (let o of e) {
-				let e = h(o).length + (o.includes(",") ? "&id=" : ",").length + (r ? h(n(o) ?? "").length + 1 : 0);
-				(a + e > st || i.at(-1).length === t) && (i.push([]), a = 0), i.at(-1).push(o), a += e;
+				let e = m(o).length + (o.includes(",") ? "&id=" : ",").length + (r ? m(n(o) ?? "").length + 1 : 0);
+				(a + e > ct || i.at(-1).length === t) && (i.push([]), a = 0), i.at(-1).push(o), a += e;
 			}
 			return i;
-		}(e, d(es, this), d(L, this));
+		}(e, f(as, this), f(F, this));
 	}
 };
-async function rs(e, t, n = "") {
+async function cs(e, t, n = "") {
 	let r = [];
 	for (let i of this.groups(t.filter((e) => !this.tickets.hides(e)))) {
-		let t = new Map(i.map((e) => [e, d(L, this).call(this, e)]));
+		let t = new Map(i.map((e) => [e, f(F, this).call(this, e)]));
 		try {
-			r.push(await u(R, this, z).call(this, `${e}?${ct(i, d(L, this))}${n}`));
+			r.push(await d(I, this, ls).call(this, `${e}?${lt(i, f(F, this))}${n}`));
 		} catch (a) {
-			let { detail: o, refused: ee = [] } = a, s = ee.filter((e) => t.has(e));
-			if (s.length === 0) throw a;
-			for (let e of s) this.tickets.refuse(e, t.get(e), e === ee[0] ? o : "it is missing, wrong or expired", !0);
-			r.push(...await u(R, this, rs).call(this, e, i, n));
+			let { detail: o, refused: s = [] } = a, c = s.filter((e) => t.has(e));
+			if (c.length === 0) throw a;
+			for (let e of c) this.tickets.refuse(e, "see", t.get(e), e === s[0] ? o : "it is missing, wrong or expired");
+			r.push(...await d(I, this, cs).call(this, e, i, n));
 		}
 	}
 	return r;
 }
-async function z(e, t) {
-	let n = d(ts, this), r = {
+async function ls(e, t) {
+	let n = f(os, this), r = {
 		...g(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(to)
-	}, i = await fetch(u(R, this, is).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(ro)
+	}, i = await fetch(d(I, this, us).call(this, e, t), r);
 	if (i.ok) return ut(i);
-	throw await co(i);
+	throw await ns(i);
 }
-function is(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, lo(t)]]);
-	return `${d(uo, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function us(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, rs(t)]]);
+	return `${f(is, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var as = 1e3, B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakSet(), os = class {
+var ds = 1e3, ec = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), nc = class {
 	constructor(e) {
-		_(this, G), l(this, B, void 0), l(this, V, /* @__PURE__ */ new Set()), l(this, H, new ti({
-			wanted: () => d(V, this).size > 0,
-			begin: () => u(G, this, ss).call(this),
-			end: () => u(G, this, cs).call(this),
-			url: () => d(B, this).url,
+		_(this, B), u(this, ec, void 0), u(this, L, /* @__PURE__ */ new Set()), u(this, R, new ni({
+			wanted: () => f(L, this).size > 0,
+			begin: () => d(B, this, rc).call(this),
+			end: () => d(B, this, ic).call(this),
+			url: () => f(ec, this).url,
 			events: {
-				feed_state: ({ stale: e }) => u(G, this, ds).call(this, e),
-				trending: (e) => u(G, this, us).call(this, e)
+				feed_state: ({ stale: e }) => d(B, this, sc).call(this, e),
+				trending: (e) => d(B, this, oc).call(this, e)
 			},
-			silent: () => u(G, this, ds).call(this, !0),
-			poll: () => void u(G, this, ls).call(this),
+			silent: () => d(B, this, sc).call(this, !0),
+			poll: () => void d(B, this, ac).call(this),
 			lowPriority: !0
-		})), l(this, U, new et()), l(this, W, void 0), f(B, this, e);
+		})), u(this, tc, new tt()), u(this, z, void 0), p(ec, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return d(W, this) && t(d(W, this)), d(V, this).add(t), d(H, this).update(), () => {
-			d(V, this).delete(t), d(H, this).update();
+		return f(z, this) && t(f(z, this)), f(L, this).add(t), f(R, this).update(), () => {
+			f(L, this).delete(t), f(R, this).update();
 		};
 	}
 };
-function ss() {
-	d(H, this).opened || d(H, this).pollLater(d(H, this).open() ? as : 0);
+function rc() {
+	f(R, this).opened || f(R, this).pollLater(f(R, this).open() ? ds : 0);
 }
-function cs() {
-	d(V, this).size === 0 && f(W, this, void 0);
+function ic() {
+	f(L, this).size === 0 && p(z, this, void 0);
 }
-async function ls() {
-	if (d(H, this).works && d(W, this) || d(U, this).waits) return;
-	let e = d(W, this);
+async function ac() {
+	if (f(R, this).works && f(z, this) || f(tc, this).waits) return;
+	let e = f(z, this);
 	try {
-		let t = await d(B, this).request();
-		d(U, this).worked(), d(H, this).opened && (!d(H, this).works || d(W, this) === e) && u(G, this, ec).call(this, t);
+		let t = await f(ec, this).request();
+		f(tc, this).worked(), f(R, this).opened && (!f(R, this).works || f(z, this) === e) && d(B, this, cc).call(this, t);
 	} catch (e) {
-		d(U, this).failed(e);
+		f(tc, this).failed(e);
 		let { cause: t, message: n } = e;
 		[
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0) && o("error", n), d(H, this).works || u(G, this, ds).call(this, !0);
+		].includes(t?.status ?? 0) && o("error", n), f(R, this).works || d(B, this, sc).call(this, !0);
 	}
 }
-function us(e) {
-	u(G, this, ec).call(this, eo(e));
+function oc(e) {
+	d(B, this, cc).call(this, no(e));
 }
-function ds(e) {
-	d(W, this) && u(G, this, ec).call(this, {
-		...d(W, this),
+function sc(e) {
+	f(z, this) && d(B, this, cc).call(this, {
+		...f(z, this),
 		stale: e
 	});
 }
-function ec({ now: e, last: t, stale: n }) {
+function cc({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(d(W, this))) {
-		f(W, this, r);
-		for (let e of [...d(V, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(f(z, this))) {
+		p(z, this, r);
+		for (let e of [...f(L, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var tc = {
+var lc = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -661,7 +719,7 @@ var tc = {
 			windows: n
 		}]
 	})
-}, nc = ({ id: e, total: t, windows: n }) => ({
+}, uc = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -669,16 +727,16 @@ var tc = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), rc = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), ic = class extends ci {
+}), dc = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), el = class extends ui {
 	constructor(...e) {
-		super(...e), l(this, rc, -1e400), l(this, K, void 0);
+		super(...e), u(this, dc, -1e400), u(this, V, void 0);
 	}
 	fresh(e, t) {
-		!e && t && f(rc, this, Math.max(d(rc, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && p(dc, this, Math.max(f(dc, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + d(rc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + f(dc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -688,56 +746,56 @@ var tc = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (d(K, this) ?? f(K, this, setTimeout(() => {
-			f(K, this, void 0), this.showAll();
+		return Number.isFinite(r) && (f(V, this) ?? p(V, this, setTimeout(() => {
+			p(V, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(d(K, this)), f(K, this, void 0);
+		super.end(), clearTimeout(f(V, this)), p(V, this, void 0);
 	}
 }, 
 // client/src/index.ts
-ac = (e) => console.error(e), oc = ({ totals: e, ...t }) => ({
+tl = (e) => console.error(e), nl = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), sc = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakSet(), el = class extends ns {
+}), rl = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), ol = /* @__PURE__ */ new WeakMap(), sl = /* @__PURE__ */ new WeakSet(), cl = class extends ss {
 	constructor(...e) {
-		super(...e), _(this, dc), l(this, sc, new ic({
-			counts: (e, t) => u(dc, this, tl).call(this, e, t),
+		super(...e), _(this, sl), u(this, rl, new el({
+			counts: (e, t) => d(sl, this, ll).call(this, e, t),
 			cachedFor: 0,
 			tickets: this.tickets,
-			events: tc,
+			events: lc,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), l(this, cc, new ci({
-			counts: (e, t, n) => u(dc, this, nl).call(this, e, t, n),
+		})), u(this, il, new ui({
+			counts: (e, t, n) => d(sl, this, ul).call(this, e, t, n),
 			cachedFor: 5e3,
 			tickets: this.tickets,
 			events: {
-				...tc,
-				totals: oc
+				...lc,
+				totals: nl
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => d(lc, this) ? this.stream(e, "totals") : this.stream(e)
-		})), l(this, lc, !0), l(this, uc, /* @__PURE__ */ new Map());
+			url: (e) => f(al, this) ? this.stream(e, "totals") : this.stream(e)
+		})), u(this, al, !0), u(this, ol, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ac) {
-		return d(sc, this).follow(e, t, n);
+	follow(e, t, n = tl) {
+		return f(rl, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ac, { live: r = !0 } = {}) {
-		return d(cc, this).follow(e, t, n, r);
+	followTotals(e, t, n = tl, { live: r = !0 } = {}) {
+		return f(il, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return d(cc, this).read([String(e)], !0);
+		return f(il, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [d(sc, this), d(cc, this)].map((t) => t.prefer(String(e)));
+		let t = [f(rl, this), f(il, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -745,56 +803,71 @@ ac = (e) => console.error(e), oc = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = d(uc, this).get(n) ?? new os(i);
-		return d(uc, this).set(n, a), a.follow(t);
+		}, a = f(ol, this).get(n) ?? new nc(i);
+		return f(ol, this).set(n, a), a.follow(t);
 	}
 };
-async function tl(e, t) {
+async function ll(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(nc)
+		videos: n.videos.map(uc)
 	};
 }
-async function nl(e, t, n) {
+async function ul(e, t, n) {
 	try {
-		if (d(lc, this)) return oc(await this.totals(e, n));
+		if (f(al, this)) return nl(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await u(dc, this, tl).call(this, e, t);
-	return f(lc, this, !1), r;
+	let r = await d(sl, this, ll).call(this, e, t);
+	return p(al, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, rl = t[Symbol.for("like-counter 2")] ??= /* @__PURE__ */ new Map(), il = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
-// client/src/like-counter-element.ts
-al, ol = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", sl = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
-	void 0,
-	200,
-	403,
-	404
-].includes(e))(e.status) : t !== "Error", J = /* @__PURE__ */ new WeakMap(), cl = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakSet(), n = class extends ee {
+var t = globalThis, dl = t[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
+function eu(e) {
+	let t = ao(e), n = dl.get(t) ?? new cl(t);
+	return dl.set(t, n), n;
+}
+var tu = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+// client/src/video-element.ts
+nu = /* @__PURE__ */ new WeakMap(), ru = class extends s {
 	constructor(...e) {
-		super(...e), _(this, Z), l(this, J, void 0), l(this, cl, {}), l(this, Y, {}), l(this, X, void 0), l(this, ll, void 0);
+		super(...e), u(this, nu, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		f(ll, this, e), c(this, "video", e);
+		p(nu, this, e), l(this, "video", e);
 	}
 	get ticket() {
 		return this.getAttribute("ticket");
 	}
 	set ticket(e) {
-		c(this, "ticket", e);
+		l(this, "ticket", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
 	}
 	set gateway(e) {
-		c(this, "gateway", e);
+		l(this, "gateway", e);
+	}
+	get videoId() {
+		let e = this.video || void 0;
+		return e === String(f(nu, this)) ? f(nu, this) ?? e : e;
+	}
+}, 
+// client/src/like-counter-element.ts
+iu, au = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ou = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+	void 0,
+	200,
+	403,
+	404
+].includes(e))(e.status) : t !== "Error", U = /* @__PURE__ */ new WeakMap(), su = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), n = class extends ru {
+	constructor(...e) {
+		super(...e), _(this, K), u(this, U, void 0), u(this, su, {}), u(this, W, {}), u(this, G, void 0);
 	}
 	connectedCallback() {
 		(function(e, t) {
@@ -806,7 +879,7 @@ al, ol = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 			"video",
 			"ticket",
 			"gateway"
-		]), this.shadowRoot || s(this, ol, function() {
+		]), this.shadowRoot || c(this, au, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -822,82 +895,76 @@ al, ol = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), u(Z, this, ul).call(this);
+		}("span", "count"), document.createElement("i")), d(K, this, cu).call(this);
 	}
 	disconnectedCallback() {
-		d(J, this)?.call(this), f(J, this, void 0);
+		f(U, this)?.call(this), p(U, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && f(X, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), d(J, this) && (e === "video" || e === "gateway" || e === "live" ? u(Z, this, ul).call(this) : e === "ticket" ? u(Z, this, dl).call(this) : n !== t && u(Z, this, $).call(this, d(Y, this)));
+		e === "total" && p(G, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), f(U, this) && (e === "video" || e === "gateway" || e === "live" ? d(K, this, cu).call(this) : e === "ticket" ? d(K, this, lu).call(this) : n !== t && d(K, this, uu).call(this, f(W, this)));
 	}
 };
-function ul() {
-	d(J, this)?.call(this);
-	let e = function(e, t) {
-		let n = e.getAttribute("video") || void 0;
-		return n === String(t) ? t ?? n : n;
-	}(this, d(ll, this)), t = no(this.gateway ?? al.gatewayOf(this)), n = function(e) {
-		let t = no(e), n = rl.get(t) ?? new el(t);
-		return rl.set(t, n), n;
-	}(t), r = d(cl, this);
-	f(cl, this, {
+function cu() {
+	f(U, this)?.call(this);
+	let e = this.videoId, t = ao(this.gateway ?? iu.gatewayOf(this)), n = eu(t), r = f(su, this);
+	p(su, this, {
 		id: e,
 		counter: n
-	}), u(Z, this, dl).call(this), r.id !== void 0 && e !== r.id && f(X, this, void 0), u(Z, this, $).call(this, e === r.id && n === r.counter ? d(Y, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => u(Z, this, $).call(this, e), (e) => {
-		u(Z, this, $).call(this, {
-			...d(Y, this),
-			stale: (d(Y, this).total ?? d(X, this)) !== void 0,
+	}), d(K, this, lu).call(this), r.id !== void 0 && e !== r.id && p(G, this, void 0), d(K, this, uu).call(this, e === r.id && n === r.counter ? f(W, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => d(K, this, uu).call(this, e), (e) => {
+		d(K, this, uu).call(this, {
+			...f(W, this),
+			stale: (f(W, this).total ?? f(G, this)) !== void 0,
 			error: e
 		}), function(e, t, n) {
 			let { message: r } = t;
-			c(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
+			l(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
 				error: t,
 				message: r,
 				cancelable: !0
 			})) && (o("error", t), n && o("warn", n));
-		}(this, e, sl(e) ? il(t) : void 0);
-	}, { live: !ie(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
+		}(this, e, ou(e) ? tu(t) : void 0);
+	}, { live: !re(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
 			n?.(), n = e ? t() : void 0;
 		};
-		return se ??= new IntersectionObserver((e) => {
-			for (let { target: t, isIntersecting: n } of e) oe.get(t)?.(n);
-		}, { rootMargin: "25%" }), oe.set(e, r), se.observe(e), () => {
-			se.unobserve(e), oe.delete(e), r(!1);
+		return oe ??= new IntersectionObserver((e) => {
+			for (let { target: t, isIntersecting: n } of e) ae.get(t)?.(n);
+		}, { rootMargin: "25%" }), ae.set(e, r), oe.observe(e), () => {
+			oe.unobserve(e), ae.delete(e), r(!1);
 		};
 	}(this, () => n.prefer(e));
-	f(J, this, () => {
+	p(U, this, () => {
 		i(), a?.();
 	});
 }
-function dl() {
+function lu() {
 	queueMicrotask(() => {
-		let { id: e, counter: t } = d(cl, this);
+		let { id: e, counter: t } = f(su, this);
 		e !== void 0 && t.setTicket(e, this.ticket);
 	});
 }
-function $(e) {
+function uu(e) {
 	(function(e, t, n) {
-		if (c(e, "needs-ticket", i(t) ? "" : null), !i(t) || t === n) return;
+		if (l(e, "needs-ticket", i(t) ? "" : null), !i(t) || t === n) return;
 		let r = { video: e.getAttribute("video") };
 		queueMicrotask(() => e.dispatchEvent(new CustomEvent("ticketneeded", {
 			bubbles: !0,
 			composed: !0,
 			detail: r
 		})));
-	})(this, e.error, d(Y, this).error);
-	let { total: t = d(X, this), stale: n, error: r } = f(Y, this, e), [a, o] = this.shadowRoot.querySelectorAll("span, i");
+	})(this, e.error, f(W, this).error);
+	let { total: t = f(G, this), stale: n, error: r } = p(W, this, e), [a, o] = this.shadowRoot.querySelectorAll("span, i");
 	a.textContent = function(e, t) {
-		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ae(e), re(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), o.textContent = t === void 0 ? "" : ` ${u(Z, this, eu).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), c(this, "error", r?.message);
+		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ie(e), ne(e.getAttribute("compact")) ? { notation: "compact" } : {});
+	}(this, t), o.textContent = t === void 0 ? "" : ` ${d(K, this, du).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), l(this, "error", r?.message);
 }
-function eu(e) {
+function du(e) {
 	let t = this.getAttribute("label");
-	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ae(this)).select(e)}`) ?? t;
+	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ie(this)).select(e)}`) ?? t;
 }
-al = n, Q(n, "observedAttributes", [
+iu = n, q(n, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -913,8 +980,97 @@ al = n, Q(n, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), Q(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+]), q(n, "gatewayOf", () => "");
+// client/src/renewal.ts
+function r(e, t) {
+	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : eu(String(e));
+	n.renewal = new dd(n, t), n.askAgain();
+}
+var td = 50, nd = 3e5, rd = 1e4, id = {
+	first: 1e3,
+	last: 6e4
+}, J = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakSet(), dd = class {
+	constructor(e, t) {
+		_(this, Z), u(this, J, void 0), u(this, ad, void 0), u(this, od, /* @__PURE__ */ new WeakMap()), u(this, sd, .2 + .8 * Math.random()), u(this, Y, 0), u(this, X, 0), u(this, cd, !1), u(this, ld, !1), u(this, ud, void 0), p(J, this, e), p(ad, this, t), h && (h.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
+			p(X, this, 0);
+			for (let t of e.videos.values()) d(Z, this, Q).call(this, t).notBefore = 0;
+			this.plan();
+		}));
+	}
+	refused(e, t) {
+		let n = d(Z, this, Q).call(this, e);
+		Date.now() - n.answered < rd ? d(Z, this, of).call(this, n) : n.failures = 0, t && N(t) < 1e400 && p(Y, this, Math.max(f(Y, this), N(t))), this.plan();
+	}
+	plan() {
+		f(ld, this) || (p(ld, this, !0), d(Z, this, ef).call(this, td));
+	}
+};
+function ef(e) {
+	clearTimeout(f(ud, this)), e < 1e400 && p(ud, this, setTimeout(() => d(Z, this, tf).call(this), Math.min(e, id.last)));
+}
+function tf() {
+	if (p(ld, this, !1), f(cd, this) || f(J, this).renewal !== this) return;
+	let e = Date.now(), t = [...f(J, this).videos].filter(([, e]) => e.users.size > 0 && !sf(e)), n = t.reduce((e, [, t]) => Math.min(e, d(Z, this, nf).call(this, t)), 1e400);
+	if (n > e) return d(Z, this, ef).call(this, n - e);
+	let r = Math.max(e, f(Y, this)) + nd;
+	p(Y, this, 0), d(Z, this, rf).call(this, t.filter(([, e]) => $(e).length > 0 || d(Z, this, Q).call(this, e).expiry <= r));
+}
+function nf(e) {
+	let [t, { notBefore: n, ahead: r }] = [$(e), d(Z, this, Q).call(this, e)];
+	return h?.hidden && t.every((e) => e === "see") ? 1e400 : Math.max(f(X, this), n, t.length > 0 ? 0 : r);
+}
+function Q(e) {
+	let t = f(od, this).get(e) ?? {
+		expiry: 0,
+		ahead: 1e400,
+		notBefore: 0,
+		answered: -1e400,
+		failures: 0
+	};
+	f(od, this).set(e, t);
+	let n = oo.flatMap((t) => e.good.find((e) => M(e, t)) ?? []), r = n.length > 0 ? Math.min(...n.map(N)) : 0;
+	if (r === t.expiry) return t;
+	let i = r - Date.now();
+	return Object.assign(t, {
+		expiry: r,
+		ahead: i > rd ? r - f(sd, this) * Math.min(i / 4, nd) : 1e400
+	});
+}
+async function rf(e) {
+	p(cd, this, !0);
+	let t = await io(() => f(ad, this).call(this, e.map(([e]) => e))).then(lf).catch((e) => {
+		o("warn", `like counter: no new tickets: ${String(e)}`);
+	});
+	p(X, this, 0);
+	for (let [n, r] of e) {
+		let e = d(Z, this, Q).call(this, r), i = t ? [t.get(n) || []].flat().map((e) => String(e).trim()) : void 0;
+		d(Z, this, af).call(this, n, r, i) ? Object.assign(e, {
+			ahead: 1e400,
+			notBefore: 0,
+			answered: i.length > 0 ? Date.now() : -1e400
+		}) : d(Z, this, of).call(this, e), t || p(X, this, Math.max(f(X, this), e.notBefore));
+	}
+	p(cd, this, !1), this.plan();
+}
+function af(e, t, n) {
+	for (let r of n ?? []) {
+		if (f(J, this).offer(e, r), t.good.includes(r)) for (let e of t.good) cf(r, e) && t.bad.add(e);
+		t.good = t.good.filter((e) => !t.bad.has(e));
+	}
+	let r = !!n?.every(co);
+	for (let e of $(t)) t.needs.get(e).state = r && !n.some((t) => M(t, e)) ? "denied" : "unmet";
+	return t.needs.size > 0 && f(J, this).tell(e), r && $(t).length === 0;
+}
+function of(e) {
+	e.notBefore = Date.now() + Math.min(id.first * 2 ** e.failures++, id.last) * (1 + f(sd, this) / 2);
+}
+var $ = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), sf = (e) => e.needs.size > 0 && e.good.length + $(e).length === 0, cf = (e, t) => N(t) < N(e) && oo.every((n) => M(e, n) || !M(t, n));
+function lf(e) {
+	if (Object.prototype.toString.call(e) !== "[object Object]") throw Error("the function must return an object with tickets by id");
+	return new Map(Object.entries(e));
+}
+n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { el as LikeCounter };
+export { cl as LikeCounter, r as renewTickets };
