@@ -1,5 +1,6 @@
 """Plays a site's life with the functions of docs/reference/backend.md, which TestBackendPage puts into backend.py."""
 
+import json
 import re
 import time
 import urllib.error
@@ -9,9 +10,10 @@ import urllib.request
 import backend
 
 
-def visitor(method: str, url: str, token: str = "") -> int:
+def visitor(method: str, url: str, token: str = "", body: bytes | None = None) -> int:
     """Returns the status of a request without the server key."""
-    request = urllib.request.Request(url, method=method, headers={"Authorization": f"Bearer {token}"} if token else {})
+    headers = {"Authorization": f"Bearer {token}"} if token else {}
+    request = urllib.request.Request(url, body, headers, method=method)
     try:
         with urllib.request.urlopen(request, timeout=40) as response:
             return response.status
@@ -22,6 +24,11 @@ def visitor(method: str, url: str, token: str = "") -> int:
 def like(user: int, video: str, ticket: str) -> int:
     path = f"/viewers/me/likes/{urllib.parse.quote(video, safe='')}?ticket={ticket}"
     return visitor("PUT", backend.API + path, backend.token(user))
+
+
+def tap(video: str, ticket: str) -> int:
+    hearts = {"likes": [{"video": video, "count": 7, "key": "first taps", "ticket": ticket}]}
+    return visitor("POST", f"{backend.API}/likes", body=json.dumps(hearts).encode())
 
 
 def becomes(want: object, read) -> None:
@@ -53,7 +60,11 @@ becomes(403, lambda: like(2, PIE, backend.ticket(42)))
 becomes(403, lambda: visitor("GET", f"{backend.GATEWAY}/videos/42/likes"))
 becomes(200, lambda: visitor("GET", f"{backend.GATEWAY}/videos/42/likes?ticket={backend.ticket(42)}"))
 
-becomes({"42": 2, PIE: 1}, lambda: backend.totals([42, PIE]))
+for _ in range(2):  # the second request repeats the first
+    becomes(200, lambda: tap("live", re.search(r'ticket="([^"]+)"', backend.hearts("live"))[1]))
+becomes(403, lambda: tap("42", backend.ticket(42)))
+
+becomes({"42": 2, PIE: 1, "live": 7}, lambda: backend.totals([42, PIE, "live"]))
 becomes((3, 3, [("42", 2), (PIE, 1)]), lambda: figures(["42", PIE]))
 becomes((0, 0, []), lambda: figures([]))
 becomes(60, lambda: len({video for video, _ in backend.liked_videos(3)}))
