@@ -291,11 +291,16 @@ func (c *copier) checkProgress(ctx context.Context) error {
 	return err
 }
 
+// recentGoal is less than the time for which compaction spares new records. The last record of a key before an older
+// goal may have given way to one beyond it, so the pass may not have seen a key that was never erased.
+const recentGoal = 20 * time.Second
+
 // caughtUp records that the mirror holds everything that was committed at the time of the goal.
 func (c *copier) caughtUp(ctx context.Context, goal *extent) error {
 	p, at := &c.progress, goal.at
+	inDoubt := p.Lapsed && time.Since(at) > recentGoal
 	switch {
-	case !p.Swept && !p.Moving && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
+	case !p.Swept && !p.Moving && !inDoubt && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
 		p.Swept, p.Current = true, at
 		if err := c.store(ctx, c.db, c.status, p, c.sweep(p)); err != nil {
 			return err

@@ -53,3 +53,34 @@ INSERT INTO likes (video, size, window_start, window_end) VALUES ('erased', '1mi
 		})
 	}
 }
+
+// While a backlog is read, compaction may replace a video's record with one beyond the goal. That video is not erased.
+func TestWindowsStayUntilARecentGoalIsReached(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	db, k := mustOpen(t, databases["sqlite"](t)), newKafka(t)
+	m := totals(k.topics)
+	p, err := m.load(t.Context(), db, unwatched())
+	if err != nil {
+		t.Fatal(err)
+	}
+	began := time.Now().Add(-time.Hour)
+	p.Pass, p.Current, p.Lapsed = began.UnixMicro(), began, true
+	mustRun(t, db, fmt.Sprintf(`CREATE TABLE likes (video text, window_end text);
+INSERT INTO likes VALUES ('unseen', %s);
+INSERT INTO likes_totals VALUES ('unseen', 1, 1);
+`, quote(timestamp(began))))
+	c := &copier{sink: k.sink(db), mirror: &m, status: unwatched(), progress: p}
+	windowsAfter := func(goal time.Time) int {
+		if err := c.caughtUp(t.Context(), &extent{at: goal, reliable: m.tombstones}); err != nil {
+			t.Fatal(err)
+		}
+		return len(mustRun(t, db, "SELECT video FROM likes;"))
+	}
+	if windowsAfter(time.Now().Add(-time.Minute)) == 0 {
+		t.Error("the windows are deleted, although the goal is a minute old")
+	}
+	if windowsAfter(time.Now().Add(time.Minute)) > 0 { // ahead, so that a slow machine does not make it old
+		t.Error("the windows stay, although the goal is recent")
+	}
+}
