@@ -217,6 +217,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.traced.Committed()
 	c.task.Progress.Sent.Set(new(c.fresh.taken))
 	err = txn.apply(ctx)
+	c.task.resentTo = c.resentTo
 	c.schedule.Done(time.Now(), result)
 	c.task.Size.Adapt(ended, c.schedule.Overhead())
 	return err

@@ -114,6 +114,7 @@ func (t *countTask) rewrite(
 	pos := head.Position
 	pos.To = t.TopicID(topic)
 	pos.Running = window.TopicID{} // Kafka has probably lost running counts as well, so all are sent again
+	t.resentTo = ""
 	incomplete := pos
 	incomplete.To = window.TopicID{}
 	var records []*kgo.Record

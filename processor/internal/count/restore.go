@@ -35,6 +35,7 @@ type restored struct {
 	headStart headStart // what the task has folded as a standby
 	repair    changelogRepair
 	resend    bool  // an operator wants running counts of all videos
+	byEraser  int64 // the offset after the last marker of an erasure, which has the eraser's position
 	epoch     int32 // leader epoch of the changelog's last position
 
 	sub *fetch.Subscription // to the changelog, or nil; it ends with the restore
@@ -212,8 +213,8 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 			return f.Resumes()
 		}
 		// This position supersedes an operator's earlier request for running counts of all videos:
-		// the position itself shows whether these counts are still to be sent.
-		r.resend = false
+		// the position itself shows whether these counts are still to be sent. But the eraser only copies a position.
+		r.resend = r.resend && rec.Offset == r.byEraser
 		return f.Position(pos, next, rec.LeaderEpoch)
 	}
 	if rec.Offset < had.Changelog {
@@ -227,10 +228,12 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 	switch {
 	case string(rec.Key) == string(schema.ResendKey):
 		r.resend = true
+		t.resentTo = ""
 		return nil
 	case erased:
 		return f.Erase(rec.Key, likes.PaneOf(until.UnixMilli(), t.Pane), next, rec.LeaderEpoch)
 	case string(rec.Key) == string(schema.ErasedKey):
+		r.byEraser = next
 		return nil
 	}
 	if likes.CheckVideoID(rec.Key) != nil {
@@ -245,6 +248,7 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 	if len(r.repair.videos) > 0 {
 		delete(r.repair.videos, string(rec.Key))
 	}
+	t.resentTo = "" // it may be an imported total, without running counts
 	return f.Video(rec.Key, &v, next, rec.LeaderEpoch)
 }
 
@@ -284,6 +288,7 @@ func (t *countTask) takePosition(ctx context.Context, r *restored, pos window.Po
 			"topic", topics.Repartition, "offset", replay, "start", start, "end", end,
 			"effect", effect, "remedy", remedy)
 		r.position.Replay = min(max(replay, start), end)
+	case r.resend: // the position must show the request, since the next attempt may not read it again
 	default:
 		return nil
 	}

@@ -130,6 +130,7 @@ type countTask struct {
 	stage *stage
 	storeHistory
 	scrub      *scrub // nil until the task has led
+	resentTo   string // a resend has committed the running counts up to this video, so the next attempt goes on there
 	started    bool
 	videoBytes int // bytes of memory that the attempt uses for videos with unpublished likes
 }
@@ -181,6 +182,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 	c := &countRun{
 		env: t.Env, stage: t.stage, task: t, restored: r, producer: r.producer, store: r.store, repair: r.repair,
 		counter:  from.counter,
+		resentTo: t.resentTo,
 		schedule: schedule.Schedule{Budget: t.Env.LiveBudget, BacklogBudget: t.Env.BacklogBudget},
 		in:       input{folded: from.next, replayTo: replayTo, deleteTo: r.position.Replay, gaps: make(gaps)},
 		fresh:    freshness{runningSentAt: time.Now()},

@@ -377,3 +377,16 @@ func TestScrubBeginsAgainAfterALostEnd(t *testing.T) {
 		s.Want("videos without counts", <-lost.replaced, map[string]bool{"cat": false})
 	})
 }
+
+// The eraser copies the last position, which does not show a request that no task has read yet.
+func TestRequestToResendOutlastsErasures(t *testing.T) {
+	withTask(t, func(s *site) {
+		s.counted("cat", "dog")
+		pos := s.committed()
+		pos.Imports = pos.Imports.With()
+		s.Write(s.Topics.Changelog, &kgo.Record{Key: schema.ResendKey},
+			schema.Tombstone("cat", s.at(1)), schema.ErasedMarker(), positionRecord(pos))
+		s.Want("resending", s.steps().resending(), true)
+		s.Want("the topic that the next erasure finds complete", s.committed().Running, window.TopicID{})
+	})
+}
