@@ -11,9 +11,8 @@ upgrades=(TestUpgrade TestWideUpgrade TestBrokerUpgrade)
 on_three_brokers=(TestMovedLeaders TestLeaders TestTrimOnThreeBrokers TestHoldUpsOnThreeBrokers TestUncleanElection
   TestHaltedBroker TestDamagedReplica TestResizeOfADamagedReplica TestAllBrokersKilled TestLostMarkers
   TestBrokersDiskFull TestRemediesOnThreeBrokers TestReplaceBroker)
-pieces=()
-for ((first = 1; first <= seeds; first += seeds_in_a_piece)); do pieces+=("seeds-$first"); done
-pieces+=("${upgrades[@]}" "${on_three_brokers[@]}" TestErasedWhileAway)
+# shellcheck disable=SC2207 # one word for each piece
+pieces=($(seq -f seeds-%g 1 $seeds_in_a_piece $seeds) "${upgrades[@]}" "${on_three_brokers[@]}" TestErasedWhileAway)
 
 # fingerprint prints a checksum of what the pieces compile and start.
 fingerprint() {
