@@ -146,9 +146,10 @@ func (f *Follower) Position(pos window.Position, next int64, epoch int32) error 
 
 // checkErasures checks that the store has got all tombstones before a position. Every erasure raises Imports.Steps in
 // the transaction of its tombstones, and the newest position outlasts them. No tombstone can be missing in a store
-// that began empty, nor in one that has read every offset since it last had all of the changelog.
+// that has read every offset since it last had all of the changelog. Nor can one in a store without a position, which
+// began empty a short while ago: the task deletes an older one.
 func (f *Follower) checkErasures(pos *window.Position) error {
-	mayLackTombstones := f.had.Changelog > 0 && !f.unbroken
+	mayLackTombstones := f.had.HasPosition && !f.unbroken
 	if f.had.Unchecked || mayLackTombstones && pos.Imports.Steps != f.head.Position.Imports.Steps {
 		return ErrMissedErasure
 	}

@@ -35,7 +35,7 @@ func (s *standby) begin(t *rapid.T, c *changelog) {
 		t.Fatalf("head: %v", err)
 	}
 	s.f = state.Follow(s.store, head, likes.Never, drawBatchSize(t))
-	s.next, s.asked, s.fresh = int(head.Changelog), time.Time{}, head.Changelog == 0
+	s.next, s.asked, s.fresh = int(head.Changelog), time.Time{}, !head.HasPosition
 	if last := s.next - 1; last >= 0 && !c.records[last].gone && c.records[last].id == "" {
 		if err := s.f.Resumes(); err != nil {
 			t.Fatalf("resume: %v", err)
@@ -84,7 +84,7 @@ func TestStandbyEqualsLeader(t *testing.T) {
 			"compact": l.log.compact,
 			"erase":   l.erase,
 			"expire": func(*rapid.T) {
-				if !s.fresh || s.next == 0 { // a restore from nothing takes less time than a tombstone stays
+				if !s.fresh || s.next == 0 { // a restore from nothing, also a resumed one, is quicker than a tombstone expires
 					l.log.expire()
 				}
 			},

@@ -3,6 +3,7 @@ package count
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"distributed-counter/processor/internal/recovery"
 	"distributed-counter/processor/internal/task"
@@ -30,6 +31,10 @@ func (s *restorer) open() error {
 	return s.use(store, err)
 }
 
+// resumeWithin is how long after its beginning a restore from nothing may be resumed. It is far less than the day for
+// which compaction keeps a tombstone, so the restore still finds the tombstone of each video that it has read.
+const resumeWithin = 6 * time.Hour
+
 // use takes the result of opening a store.
 func (s *restorer) use(store state.Store, err error) error {
 	if err != nil {
@@ -42,10 +47,9 @@ func (s *restorer) use(store state.Store, err error) error {
 	s.stage.markPartitions()
 	s.r.store = timedStore{store, s.Metrics.LookUps(s.stage.Name)}
 	s.phase = recovery.Opened
-	if s.head.Changelog > 0 && !s.head.HasPosition && !s.restoring {
+	if s.head.Changelog > 0 && !s.head.HasPosition && time.Since(s.restoreBegan) > resumeWithin {
 		s.phase = recovery.HalfRestored
 	}
-	s.restoring = true
 	return nil
 }
 
@@ -61,7 +65,7 @@ func (s *restorer) deleteStore(cause recovery.Fact) error {
 		}
 		return s.use(s.stage.Stores.Open(int(s.Partition)))
 	case recovery.HalfRestored:
-		s.Log.Info("rebuilding the store from the changelog: an earlier process left the store half restored",
+		s.Log.Info("rebuilding the store from the changelog: an earlier restore was left half done",
 			"topic", s.Topics.Changelog)
 	case recovery.MissedErasure:
 		s.Log.Info("rebuilding the store from the changelog: the old store may have missed an erasure",

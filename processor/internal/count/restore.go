@@ -123,6 +123,7 @@ func (t *countTask) follow(
 	from := kgo.NewOffset().At(head.Changelog - 1) // read the store's last record again, so that [fits] can check it
 	if head.Changelog == 0 {
 		from = kgo.NewOffset().AtStart()
+		t.restoreBegan = time.Now().Round(0)
 	}
 	r.sub = t.Kafka.Reader.SubscribeBriefly(topic, t.Partition, from, 0)
 	var f *state.Follower

@@ -201,9 +201,9 @@ type storeHistory struct {
 	// repaired, because a later check could miss the mismatch: new records may take the offsets of the lost ones.
 	differs error
 
-	// restoring is true once this process has begun to restore the store. After an
-	// interruption, the restore continues from the data that the store already has.
-	restoring bool
+	// restoreBegan is when this process last began to restore the store from nothing, by the wall clock. After an
+	// interruption within [resumeWithin], the restore continues from the data that the store already has.
+	restoreBegan time.Time
 }
 
 // stillOurs commits another barrier. A nil error means that the producer was not fenced, so no

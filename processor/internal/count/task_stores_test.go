@@ -50,17 +50,24 @@ func TestUnfitStoreIsReplaced(t *testing.T) {
 	}
 }
 
+// A restore goes on also in a fleet that has erased or imported, unless it is so old that it may miss a tombstone.
 func TestInterruptedRestoreGoesOn(t *testing.T) {
-	withTask(t, func(s *site) {
-		s.counted("cat")
-		s.changeStore(func(h *state.Head) { *h = state.Head{Changelog: h.Changelog - 1} })
-		previous := s.task
-		s.newTask()
-		s.task.Inherit(previous)
-		s.Must(s.lead()())
-		s.Want("restores from nothing", s.Logged("rebuilding the store"), 0)
-		s.wantStoreAtEnd()
-	})
+	for age, restores := range map[time.Duration]int{0: 0, resumeWithin + time.Minute: 1} {
+		withTask(t, func(s *site) {
+			s.counted("cat")
+			pos := s.committed()
+			pos.Imports.Steps++
+			s.Write(s.Topics.Changelog, positionRecord(pos))
+			s.changeStore(func(h *state.Head) { *h = state.Head{Changelog: h.Changelog - 1} })
+			previous := s.task
+			previous.restoreBegan = previous.restoreBegan.Add(-age)
+			s.newTask()
+			s.task.Inherit(previous)
+			s.Must(s.lead()())
+			s.Want("restores from nothing", s.Logged("rebuilding the store"), restores)
+			s.wantStoreAtEnd()
+		})
+	}
 }
 
 func TestStoreThatFailsAtWorkIsDeleted(t *testing.T) {

@@ -6,7 +6,7 @@ const (
 
 	Damaged         Fact = "the store cannot be read"
 	OtherLayout     Fact = "the store has another version's layout"
-	HalfRestored    Fact = "an earlier process left the store half restored"
+	HalfRestored    Fact = "the store is half restored, and its restore cannot be resumed"
 	Opened          Fact = "the store is open, and has not been checked against the changelog"
 	MissedErasure   Fact = "the store may have videos whose tombstones have expired"
 	Differs         Fact = "the store differs from the changelog"
