@@ -20,7 +20,7 @@ type standby struct {
 	clock int64
 	asked time.Time // when the standby last asked for the changelog's end offset; zero if it has not asked
 	end   int
-	fresh bool // the store was empty, and has not been current since
+	fresh bool // the store was empty, and has got no position since
 }
 
 func (s *standby) now() time.Time {
@@ -101,7 +101,7 @@ func TestStandbyEqualsLeader(t *testing.T) {
 				if err != nil || !current {
 					t.Fatalf("a standby that has read everything: current %v, error %v", current, err)
 				}
-				s.fresh = head.Changelog == 0
+				s.fresh = !head.HasPosition
 			},
 			"ask for the end": func(*rapid.T) { s.asked, s.end = s.now(), len(l.log.records) },
 			"learn the end": func(*rapid.T) {

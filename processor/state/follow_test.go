@@ -62,6 +62,7 @@ func (l *leader) publish(t *rapid.T) {
 		}
 	}
 	pos := statetest.HistoryHead(0).Position
+	pos.To = window.TopicID{1} // or a standby would take it for the position of an unfinished rewrite
 	pos.Published, pos.Cursor, pos.Imports = l.pane, last, window.Imports{Steps: l.steps}
 	if last == l.cursor || rapid.Bool().Draw(t, "pane ends") {
 		l.pane, last = l.pane+1, ""
