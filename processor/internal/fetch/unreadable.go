@@ -89,7 +89,8 @@ func (s *Subscription) fetchDirectly() {
 // partition back to the client at the partition's end, or as soon as a request for
 // maxStretch bytes has returned no unreadable batch.
 func (s *Subscription) readAround(ctx context.Context) {
-	if err := s.readStretches(ctx, maxStretch, func(_ *Fetched, size int32) bool { return size == maxStretch }); err != nil {
+	isLargest := func(_ *Fetched, size int32) bool { return size == maxStretch }
+	if err := s.readStretches(ctx, maxStretch, isLargest); err != nil {
 		s.push(Fetched{Err: err})
 		return
 	}
