@@ -65,7 +65,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	case refusal != nil:
 		err = refusal
 	default:
-		err = a.admitAll(r, caller, auth.AnonymousLike, batch)
+		err = a.admitAll(r, caller, auth.Like, batch)
 	}
 	if err != nil {
 		return err

@@ -60,7 +60,7 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 		}
 		guest = auth.GuestFor(caller)
 	case video != nil:
-		if err := a.admit(r, caller, auth.AnonymousLike, video); err != nil {
+		if err := a.admit(r, caller, auth.Like, video); err != nil {
 			return err
 		}
 	}

@@ -51,7 +51,7 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 		return err
 	}
 	video := []byte(id)
-	if err := a.admit(r, caller, auth.AnonymousLike, video); err != nil {
+	if err := a.admit(r, caller, auth.Like, video); err != nil {
 		return err
 	}
 	count := int64(1)

@@ -110,7 +110,7 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 	intent := pairs.Intent{Op: pairs.Unlike, Viewer: viewer, Video: string(video)}
 	if err == nil && r.Method == http.MethodPut {
 		// Only likes need the list and a ticket: a viewer can always take a like back.
-		intent.Op, err = pairs.Like, a.admit(r, caller, auth.LikeBy(viewer), []byte(video))
+		intent.Op, err = pairs.Like, a.admit(r, caller, auth.Like, []byte(video))
 		intent.ByServer = caller.Server != ""
 	}
 	return intent, err

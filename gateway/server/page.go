@@ -96,7 +96,7 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	switch {
 	case g.verifier.Guards(auth.Read):
 		config.Tickets = "all"
-	case g.verifier.Guards(auth.UsersLike):
+	case g.verifier.Guards(auth.Like):
 		config.Tickets = "likes"
 	}
 	for i, l := range likes.Windows {

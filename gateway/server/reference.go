@@ -123,7 +123,7 @@ func (g *gateway) credentialFor(from *http.Request, r reference.Request, of rout
 	case of.takesTickets() && g.verifier.Guards(auth.Read):
 	case r.Method == http.MethodGet:
 		return "", true
-	case g.verifier.Guards(auth.AnonymousLike):
+	case g.verifier.Guards(auth.Like):
 	case g.verifier.PermitWrite(g.anonymous(from),
 		r.Method == http.MethodPost && r.Body == "") == nil:
 		return "", true

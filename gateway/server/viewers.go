@@ -29,7 +29,6 @@ var viewerRoute = route{
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"The header Link then leads to the next page. " +
-		"If tickets and COUNTER_TICKET_MOVES are on, each like of a guest has a 'ticket', with which another viewer can like that video. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
 	query: []query.Parameter{
 		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,
@@ -68,8 +67,6 @@ type pageAnswer struct {
 type likedVideo struct {
 	ID string           `json:"id"`
 	At response.Instant `json:"at"`
-	// Ticket lets a guest's like move to an account.
-	Ticket string `json:"ticket,omitempty"`
 }
 
 // viewerOf returns the {viewer} segment of an escaped path, and reports whether the path is that of viewerRoute.
@@ -266,8 +263,7 @@ func (g *gateway) listLikes(
 	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), Freshness: freshnessOfRead(read)}
 	for i, l := range read.Likes {
 		videos[i] = likes.VideoID(l.Video)
-		ticket := g.verifier.MoveTicket(ctx, viewer, videos[i])
-		answer.Likes[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At)), ticket}
+		answer.Likes[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At))}
 	}
 	if n := len(read.Likes); read.More && n > 0 {
 		answer.Cursor = base64.RawURLEncoding.EncodeToString(respond.Encode(read.Likes[n-1]))

@@ -79,7 +79,6 @@ type Settings struct {
 	TicketSecondSecret string // accepted beside TicketSecret
 	TicketSecretID     string // the id of a secret in AWS Secrets Manager, used instead of TicketSecret
 	TicketFor          string // what needs a ticket: "all" or "likes"
-	TicketMoves        bool   // whether a guest's like moves to an account without the site's ticket
 
 	GatewayKeepsDays  bool   // no bound was chosen for the history, so one in GatewayDir follows its disk
 	GatewayHistoryMiB int    // space for the final counts of past windows, in memory or in GatewayDir

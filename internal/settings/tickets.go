@@ -9,7 +9,7 @@ import (
 // Tickets returns what needs a ticket, and how tickets are verified.
 func (s Settings) Tickets() auth.Tickets {
 	return auth.Tickets{Secret: s.TicketSecret, SecondSecret: s.TicketSecondSecret,
-		ReadSecret: secretReader(s.TicketSecretID), LikesOnly: s.TicketFor == "likes", NoMoves: !s.TicketMoves}
+		ReadSecret: secretReader(s.TicketSecretID), LikesOnly: s.TicketFor == "likes"}
 }
 
 // closeListings makes the listings private if counts need tickets, since a ranking shows counts too.
@@ -43,9 +43,5 @@ func ticketRows() []Setting {
 		row("COUNTER_TICKET_FOR", "all", both,
 			"what needs a ticket, if there is a secret: with all, likes and counts; with likes, counts stay public",
 			oneOf(func(s *Settings, v string) { s.TicketFor = v }, "all", "likes")),
-		row("COUNTER_TICKET_MOVES", "on", "gateway",
-			"with on, a guest's like moves to an account without a ticket from your site, "+
-				"even if the video takes no more likes; with off, it needs one",
-			boolean(func(s *Settings) *bool { return &s.TicketMoves })),
 	}
 }

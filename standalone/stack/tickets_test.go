@@ -177,40 +177,13 @@ func TestEveryRouteChecksTickets(t *testing.T) {
 	if len(unseen) > 0 {
 		t.Errorf("the documents lack %v", unseen)
 	}
-
-	// A guest's like moves to a user whose page has no ticket, and shows that user no count.
-	var guest struct{ Token, Receipt string }
-	_, answer := decided(t, "POST", at.API+"/guests?ticket="+sign("dog", time.Hour), `{"secret":"`+strings.Repeat("6", 32)+`","like":"dog"}`)
-	json.Unmarshal([]byte(answer), &guest)
-	list := at.Page + "/viewers/me/likes?after=" + guest.Receipt
-	var page struct{ Likes []struct{ Ticket string } }
-	_, answer = decided(t, "GET", list, "", "Authorization: Bearer "+guest.Token)
-	if json.Unmarshal([]byte(answer), &page); len(page.Likes) != 1 {
-		t.Fatalf("the guest's likes: %s", answer)
-	}
-	move := "?ticket=" + page.Likes[0].Ticket
-	for _, c := range []struct {
-		method, url, header string
-		want                int
-	}{
-		{"PUT", at.API + "/viewers/me/likes/dog" + move, user, 202},
-		{"POST", at.API + "/videos/dog/likes" + move, user, 403},
-		// A guest could renew the ticket for ever, and so bring an erased video back.
-		{"PUT", at.API + "/viewers/me/likes/dog" + move, "Authorization: Bearer " + guest.Token, 403},
-		{"GET", at.Page + "/videos/dog/likes" + move, user, 403},
-		{"GET", list + "&counts=1", "Authorization: Bearer " + guest.Token, 403},
-	} {
-		if status, answer := decided(t, c.method, c.url, "", c.header); status != c.want {
-			t.Errorf("%s %s: %d %s, want %d", c.method, c.url, status, answer, c.want)
-		}
-	}
 }
 
 // A site has stopped a video's likes by giving only tickets that show it. Neither old nor new guests get around that.
 func TestFrozenVideoTakesNoLikeFromGuests(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	at, _, _ := openSite(t, "COUNTER_TICKET_SECRET="+tickets.Secret, "COUNTER_TICKET_MOVES=off")
+	at, _, user := openSite(t, "COUNTER_TICKET_SECRET="+tickets.Secret)
 	like := func(kind auth.Kind, video likes.VideoID) (int, string) {
 		return decided(t, "POST", at.API+"/guests?ticket="+ticketOfKind(kind, video),
 			`{"secret":"`+strings.Repeat("7", 32)+`","like":"`+string(video)+`"}`)
@@ -221,9 +194,17 @@ func TestFrozenVideoTakesNoLikeFromGuests(t *testing.T) {
 	var guest struct{ Token, Receipt string }
 	_, answer := like(auth.LikeAndSee, "cat")
 	json.Unmarshal([]byte(answer), &guest)
-	_, answer = decided(t, "GET", at.Page+"/viewers/me/likes?after="+guest.Receipt, "", "Authorization: Bearer "+guest.Token)
+	list := at.Page + "/viewers/me/likes?after=" + guest.Receipt
+	_, answer = decided(t, "GET", list, "", "Authorization: Bearer "+guest.Token)
 	if !strings.Contains(answer, `"cat"`) || strings.Contains(answer, "dog") || strings.Contains(answer, "ticket") {
 		t.Errorf("the guest's likes: %s, want cat without a ticket", answer)
+	}
+	if status, answer := decided(t, "GET", list+"&counts=1", "", "Authorization: Bearer "+guest.Token); status != http.StatusForbidden {
+		t.Errorf("the counts of the guest's likes: %d %s", status, answer)
+	}
+	// A gateway of 0.16.0 gives a guest this ticket.
+	if status, answer := decided(t, "PUT", at.API+"/viewers/me/likes/cat?ticket="+ticketOfKind("m", "cat"), "", user); status != http.StatusForbidden {
+		t.Errorf("a user's like with a ticket for a move: %d %s", status, answer)
 	}
 }
 

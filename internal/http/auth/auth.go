@@ -142,7 +142,6 @@ type Verifier struct {
 
 	tickets      *keyring // nil if tickets are off
 	publicCounts bool     // whether only likes need tickets
-	noMoves      bool     // see [Tickets.NoMoves]
 
 	anonymous Anonymous
 	trial     bool
@@ -162,7 +161,7 @@ func New(cfg Config) (*Verifier, error) {
 	}
 	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
 		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins),
-		anyPeer: cfg.TrialAnyPeer, publicCounts: cfg.Tickets.LikesOnly, noMoves: cfg.Tickets.NoMoves}
+		anyPeer: cfg.TrialAnyPeer, publicCounts: cfg.Tickets.LikesOnly}
 	if v.tickets, err = cfg.Tickets.keyring(cfg); err != nil {
 		return nil, err
 	}

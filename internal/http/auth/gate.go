@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strconv"
 	"time"
 
 	"distributed-counter/likes"
@@ -15,20 +14,10 @@ type Use int
 
 // These are the uses that may need a ticket. Taking one's own like back needs none.
 const (
-	Read          Use = iota // of its counts
-	AnonymousLike            // or an anonymous unlike, or a guest's like
-	UsersLike
-	Hearts // repeated anonymous likes
+	Read   Use = iota // of its counts
+	Like              // or an anonymous unlike
+	Hearts            // repeated anonymous likes
 )
-
-// LikeBy returns the use of a viewer's like. Only a user may bring a [Verifier.MoveTicket], since a guest would get a
-// new one for it, without end.
-func LikeBy(viewer string) Use {
-	if isGuestID(viewer) {
-		return AnonymousLike
-	}
-	return UsersLike
-}
 
 // Admitted is a video that has passed a [Gate]. Code that takes this type cannot be reached without the check.
 type Admitted struct {
@@ -129,21 +118,4 @@ func refuseTickets(videos []likes.VideoID, first ticketFault) error {
 		detail += fmt.Sprintf("; the member 'refused' names all %d videos without a valid ticket", len(videos))
 	}
 	return Refusal{Status: http.StatusForbidden, Detail: detail, Videos: videos}
-}
-
-// MoveTicket returns a ticket with which a guest's like can move to the account of a user, on a page that has no ticket
-// for the video. It shows no counts. The result is "" if tickets or moves are off, or if the viewer is no guest.
-//
-// No server knows which tickets the site still gives for the video, or whether a like has moved already. So a site that
-// must stop a video's likes for certain switches moves off.
-func (v *Verifier) MoveTicket(ctx context.Context, viewer string, video likes.VideoID) string {
-	if v.tickets == nil || v.noMoves || !isGuestID(viewer) {
-		return ""
-	}
-	now := time.Now()
-	secrets := v.tickets.await(ctx, now)
-	if secrets == nil {
-		return ""
-	}
-	return secrets.stamps[0].sign(string(onlyMove)+strconv.FormatInt(now.Add(moveLife).Unix(), 10), video)
 }

@@ -14,7 +14,6 @@ const (
 	OnlySee      Kind = "s"
 	OnlyLike     Kind = "l"
 	HeartsAndSee Kind = "h"
-	onlyMove     Kind = "m" // see [Verifier.MoveTicket]
 )
 
 // grant is what a kind of ticket allows.
@@ -24,12 +23,11 @@ type grant struct {
 }
 
 var grants = map[Kind]*grant{
-	LikeAndSee: {[]Use{Read, AnonymousLike, UsersLike},
+	LikeAndSee: {[]Use{Read, Like},
 		"allows no hearts: sign it with the letter h, or send the batch from your server, with its key"},
 	OnlySee:      {[]Use{Read}, "only shows counts, since it has the letter s: get another from the site"},
-	OnlyLike:     {[]Use{AnonymousLike, UsersLike}, "only allows a like, since it has the letter l: get another from the site"},
+	OnlyLike:     {[]Use{Like}, "only allows a like, since it has the letter l: get another from the site"},
 	HeartsAndSee: {[]Use{Read, Hearts}, "allows hearts and no other like, since it has the letter h: send it with POST /likes"},
-	onlyMove:     {[]Use{UsersLike}, "only moves a guest's like to a user: get one from the site"},
 }
 
 func (g *grant) allows(use Use) bool { return slices.Contains(g.uses, use) }

@@ -27,7 +27,6 @@ type Tickets struct {
 	// ReadSecret, if not nil, returns the current secret, or both as JSON, in place of Secret.
 	ReadSecret func(context.Context) (string, error)
 	LikesOnly  bool // counts stay public
-	NoMoves    bool // there is no [Verifier.MoveTicket]
 }
 
 // On reports whether likes need a ticket.
@@ -68,8 +67,6 @@ const (
 	macLength  = 43
 	// MaxTicket is the length of the longest ticket.
 	MaxTicket = len("h9999999999.=") + macLength
-
-	moveLife = time.Hour
 )
 
 // keyring returns the keyring with the secrets, or nil if tickets are off.

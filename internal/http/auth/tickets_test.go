@@ -46,7 +46,6 @@ func TestTicketFaults(t *testing.T) {
 		soon := time.Now().Add(time.Second)
 		good := ticket(t, ticketSecret, "cat", soon)
 		_, mac, _ := strings.Cut(good, ".")
-		move := v.MoveTicket(t.Context(), "guest:1", "cat")
 		for _, c := range []struct{ ticket, fault string }{
 			{good, ""},
 			{good + "=", ""},
@@ -60,23 +59,18 @@ func TestTicketFaults(t *testing.T) {
 			{good + "A", "form"},
 			{"0." + mac, "not for this video"},
 			{"0" + good, "not for this video"},
-			{"m" + good, "not for this video"},
-			{move[1:], "not for this video"},
+			{"l" + good, "not for this video"},
 			{ticket(t, ticketSecret, "dog", soon), "not for this video"},
 			{ticket(t, strings.Repeat("x", 32), "cat", soon), "not for this video"},
 			{ticket(t, ticketSecret, "cat", time.Now()), "expired"},
 			{auth.SignAnyExpiry(ticketSecret, fmt.Sprint(soon.UnixMilli()), "cat"), "milliseconds"},
-			{move, "only moves"},
+			{auth.SignAnyExpiry(ticketSecret, fmt.Sprint("m", soon.Unix()), "cat"), "form"},
 		} {
-			for _, use := range []auth.Use{auth.Read, auth.AnonymousLike, auth.UsersLike} {
+			for _, use := range []auth.Use{auth.Read, auth.Like} {
 				gate, _ := v.Gate(t.Context(), auth.Caller{Viewer: "ann", Local: true}, use)
 				_, err := gate.Admit("cat", c.ticket)
-				want := c.fault
-				if c.ticket == move && use == auth.UsersLike {
-					want = ""
-				}
-				if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-					t.Errorf("%q for use %d: got %v, want %q", c.ticket, use, err, want)
+				if (err == nil) != (c.fault == "") || err != nil && !strings.Contains(err.Error(), c.fault) {
+					t.Errorf("%q for use %d: got %v, want %q", c.ticket, use, err, c.fault)
 				}
 			}
 		}
@@ -88,9 +82,6 @@ func TestTicketFaults(t *testing.T) {
 		if _, err := gate.Admit("dog", ticket(t, ticketSecret, "cat", time.Time{})); err == nil {
 			t.Error("a ticket that was valid opens another video")
 		}
-		if got := v.MoveTicket(t.Context(), "ann", "cat"); got != "" {
-			t.Errorf("a user gets the ticket %q for a move", got)
-		}
 	})
 }
 
@@ -99,16 +90,16 @@ func TestKindsOfTickets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := ticketVerifier(t, auth.Tickets{Secret: ticketSecret})
 		for text, allowed := range map[string][]auth.Use{
-			"1800000000.yNB7IXXt3G5I5gzZ-S0hS4cumpsq4O_D45-Fuimelos":  {auth.Read, auth.AnonymousLike, auth.UsersLike},
+			"1800000000.yNB7IXXt3G5I5gzZ-S0hS4cumpsq4O_D45-Fuimelos":  {auth.Read, auth.Like},
 			"s1800000000.SHqMOZ9PPFpRW_WC0wrkIiATjc17BcBfwa6KyTvUSSU": {auth.Read},
-			"l1800000000.H98ROz6v4KSnu4b0JRaxl4nqC13PtUoz_DS3jjtyF1M": {auth.AnonymousLike, auth.UsersLike},
+			"l1800000000.H98ROz6v4KSnu4b0JRaxl4nqC13PtUoz_DS3jjtyF1M": {auth.Like},
 			"h1800000000.k9kCRe7v-73FoHUwtnOYMD7jMWsCuZPZxpCw3lgTM8c": {auth.Read, auth.Hearts},
 		} {
 			kind := auth.KindOf(text)
 			if got, _ := (auth.Tickets{Secret: ticketSecret}).Sign(kind, "café/42", time.Unix(1800000000, 0)); got != text {
 				t.Errorf("got %s, want %s", got, text)
 			}
-			for _, use := range []auth.Use{auth.Read, auth.AnonymousLike, auth.UsersLike, auth.Hearts} {
+			for _, use := range []auth.Use{auth.Read, auth.Like, auth.Hearts} {
 				gate, _ := v.Gate(t.Context(), auth.Caller{}, use)
 				for _, letter := range []auth.Kind{"", "s", "l", "h", "m", "H", "x", "hh"} {
 					_, err := gate.Admit("café/42", string(letter)+text[len(kind):])
@@ -134,7 +125,7 @@ func TestWhoNeedsTickets(t *testing.T) {
 		{all, auth.Caller{Server: "shop"}, false, false},
 		{ofLikes, auth.Caller{}, false, true},
 	} {
-		for use, want := range map[auth.Use]bool{auth.Read: c.read, auth.AnonymousLike: c.like, auth.UsersLike: c.like} {
+		for use, want := range map[auth.Use]bool{auth.Read: c.read, auth.Like: c.like} {
 			gate, _ := ticketVerifier(t, c.tickets).Gate(t.Context(), c.caller, use)
 			if _, err := gate.Admit("cat", ""); (err != nil) != want {
 				t.Errorf("%+v, use %d: got %v", c, use, err)
@@ -162,7 +153,7 @@ func TestTicketSecretIsRead(t *testing.T) {
 			t.Fatal(err)
 		}
 		status := func(secret string) int {
-			gate, err := v.Gate(t.Context(), auth.Caller{}, auth.AnonymousLike)
+			gate, err := v.Gate(t.Context(), auth.Caller{}, auth.Like)
 			if err == nil {
 				_, err = gate.Admit("cat", ticket(t, secret, "cat", time.Time{}))
 			}
