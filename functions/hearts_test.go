@@ -70,8 +70,8 @@ func BenchmarkHearts(b *testing.B) {
 	forHearts, forLikes := ticketOf(auth.HeartsAndSee), ticketOf(auth.LikeAndSee)
 	var ofHearts, ofLikes float64
 	for b.Loop() {
-		ofHearts += cpuSecondsOfTap(b, tapsASecond, func(api string) *http.Request {
-			r, _ := http.NewRequest("POST", api+"/likes", strings.NewReader(hearts(tapsASecond, forHearts)))
+		ofHearts += cpuSecondsOfTap(b, tapsInHearts, func(api string) *http.Request {
+			r, _ := http.NewRequest("POST", api+"/likes", strings.NewReader(hearts(tapsInHearts, forHearts)))
 			r.Header.Set("Content-Type", "text/plain;charset=UTF-8")
 			return r
 		})
@@ -89,8 +89,10 @@ func BenchmarkHearts(b *testing.B) {
 const (
 	visitors    = 1000
 	tapsASecond = 5
-	tapsEach    = 15 * tapsASecond
+	tapsEach    = 16 * tapsASecond
 	warmUp      = 3 * time.Second
+	// tapsInHearts is what the client gathers while a visitor keeps tapping: see gatherFor in web/client/src/taps.ts.
+	tapsInHearts = 2 * tapsASecond
 )
 
 var cpuSeconds = regexp.MustCompile(`(?m)^process_cpu_seconds_total (.+)$`)

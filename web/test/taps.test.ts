@@ -50,10 +50,15 @@ function open() {
   return { hearts, tickets: counter.tickets, states, tap, shown: () => states.at(-1)!, count: (total: number) => listener({ id: 'live', total, stale: false }) }
 }
 
-test('five taps a second are one request a second, and nothing stays behind', async () => {
-  await open().tap(50, 200)
-  await pass(1000)
-  expect([api.likes.map(({ count }) => count), vi.getTimerCount()]).toEqual([Array(10).fill(5), 0])
+test('a first tap goes out promptly, five taps a second are ten in a request, and nothing stays behind', async () => {
+  const { tap } = open()
+  await tap(1, 250)
+  expect(api.total).toBe(1)
+  await tap(50, 200)
+  await pass(minutes)
+  expect([api.likes.map(({ count }) => count), vi.getTimerCount()]).toEqual([[1, 10, 10, 10, 10, 10], 0])
+  await tap(1, 250)
+  expect(api.total).toBe(52)
 })
 
 test.for(Array.from({ length: 30 }, (_, i) => i + 1))('each tap counts once, through lost answers, refusals and a hidden page; seed %d', async (seed) => {

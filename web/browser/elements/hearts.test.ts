@@ -45,6 +45,13 @@ inBrowsers({ main: false, settings: withTickets }, (browser) => {
     expect(posts().filter((request) => !request.startsWith('POST'))).toEqual([])
   })
 
+  test("another visitor's hearts set off one by one", async () => {
+    await open(undefined, `<script>var delays = [], { animate } = Element.prototype
+      Element.prototype.animate = function (frames, options) { delays.push(options.delay); return animate.call(this, frames, options) }</script>`)
+    await others(10)
+    await site.until('delays', Array.from({ length: 10 }, (_, i) => 200 * i))
+  })
+
   test('with reduced motion, only the number changes', async () => {
     await open(undefined, `<script>matchMedia = (query) => ({ matches: !query.includes('no-preference') })</script>`)
     await site.tab.run('tap(2)')

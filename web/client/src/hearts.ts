@@ -63,7 +63,7 @@ export class Hearts {
     this.counter.tickets.offer(this.#id, ticket)
   }
 
-  /** Sends a heart, together with the others of this second. Returns false if too many wait already. */
+  /** Sends a heart, together with the others of up to two seconds. Returns false if too many wait already. */
   tap(): boolean {
     if (this.#taps.waiting === 0) this.counter.tickets.retry(this.#id, 'hearts')
     const taken = this.#taps.tap(Date.now())

@@ -1,4 +1,5 @@
 import { heartIcon, part } from './dom.js'
+import { gatherFor } from './taps.js'
 
 // The hearts start at the count's end, and lie over the page without taking its clicks. The margin is for their
 // sway, which would otherwise widen the page. A light edge keeps them apart from each other, and from a video.
@@ -7,18 +8,22 @@ export const risingLook =
   '[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}'
 
 const mostAtOnce = 24 // hearts in the air; more would only cover each other
-const mostOfOthers = 6 // of one change of the total, so that there is always room for the visitor's own
-const spread = 900 // milliseconds over which the hearts of one change set off
+const keptForOwn = 4 // of those
+const mostOfOthers = 10 // of one change of the total
 
 /** The hearts that rise beside a count. */
 export class Rising {
   readonly region = part('span', 'rising')
 
-  /** Lets hearts rise, unless the visitor prefers reduced motion. The visitor's `own` is larger, and sets off at once. */
+  /**
+   * Lets hearts rise, unless the visitor prefers reduced motion. The visitor's `own` is larger. The first sets off at
+   * once, and the others evenly over the time in which their visitor has gathered them.
+   */
   add(count: number, own: boolean): void {
     if (document.hidden || !globalThis.matchMedia?.('(prefers-reduced-motion:no-preference)').matches) return
-    const room = mostAtOnce - this.region.childElementCount - (own ? 0 : mostOfOthers)
-    for (let i = Math.min(count, mostOfOthers, room); i > 0; i--) this.#launch(own, own || count === 1 ? 0 : spread * Math.random())
+    const room = mostAtOnce - this.region.childElementCount - (own ? 0 : keptForOwn)
+    const hearts = Math.min(count, mostOfOthers, room)
+    for (let i = 0; i < hearts; i++) this.#launch(own, (gatherFor * i) / hearts)
   }
 
   #launch(own: boolean, delay: number): void {

@@ -9,7 +9,9 @@ export type Parcel = { readonly count: number; readonly key: string }
 /** `doubted` is when the first request was sent that may have been stored, although no answer has said so. */
 type Frozen = { parcel: Parcel; underWay: boolean; doubted: number }
 
-export const gatherFor = 1000
+/** How long taps are gathered after a request. BenchmarkHearts sends at this rhythm. */
+export const gatherFor = 2000
+const firstWaits = 200 // a tap after a pause, for those that follow it closely
 /** How many taps the API takes in one parcel. */
 export const mostInParcel = 50
 /** How many taps may wait. A page that ends can send only so much. */
@@ -26,6 +28,7 @@ export class Taps {
   #gathered = 0
   #frozen: Frozen[] = []
   #sendAt = 0
+  #sentAt = -Infinity
   #notBefore = 0 // by Retry-After
   #failures = 0 // in a row
   #slowAt = Infinity
@@ -53,7 +56,7 @@ export class Taps {
   tap(now: number): boolean {
     this.error = this.waiting < mostWaiting ? undefined : new LikeError('failed', `${mostWaiting} hearts wait already`)
     if (this.error) return false
-    if (this.#gathered++ === 0 && this.#failures === 0) this.#sendAt = Math.max(this.#notBefore, now + gatherFor)
+    if (this.#gathered++ === 0 && this.#failures === 0) this.#sendAt = Math.max(this.#notBefore, now + firstWaits, Math.min(this.#sentAt, now) + gatherFor) // a clock may be set back
     return true
   }
 
@@ -108,6 +111,7 @@ export class Taps {
 
   #send(frozen: Frozen, now: number): Parcel {
     frozen.underWay = true
+    this.#sentAt = now
     this.#slowAt = Math.min(this.#slowAt, now + slowAfter)
     return frozen.parcel
   }
