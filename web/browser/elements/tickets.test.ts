@@ -105,13 +105,28 @@ inBrowsers({ main: false, settings: withTickets }, () => {
     await eventually(() => site.likesOf(site.user!)).toEqual([site.id])
   })
 
-  test("a guest's like moves to the account on a page without its ticket, or any button", async () => {
+  test("a guest's likes move to the account on a page without a button, with one call for their tickets", async () => {
+    const ids = [site.id, `${site.id}-other`]
+    await site.open('guest', ids.map((id) => element('like-button', id)).join(''))
+    for (const nth of [0, 1]) await site.click(nth)
+    await site.shows('♥1 ♥1')
+    await site.visit(renewal())
+    await site.signIn()
+    await site.until(`Object.keys(localStorage).filter((key) => key.includes(' guest '))`, [])
+    expect([await site.likesOf(site.user!), site.renewals.map((asked) => asked.sort())]).toEqual([ids, [ids]])
+  })
+
+  test("a guest's like of a frozen video stays the guest's, shows as the user's, and moves once it has a ticket", async () => {
     await site.open('guest', element('like-button', site.id))
     await site.click()
     await site.shows('♥1')
-    await site.visit('')
-    await site.signIn()
-    await eventually(() => site.likesOf(site.user!)).toEqual([site.id])
+    await site.open('user', element('like-button', site.id, ticket(site.id, 3600, 's')))
+    await site.shows('♥1')
+    expect([await site.likesOf(site.user!), await site.tab.run(`all('[needs-ticket], [error]').length`)]).toEqual([[], 0])
+    await site.tab.run(`all('like-button')[0].ticket = '${ticket(site.id)}'`)
+    await site.until(`Object.keys(localStorage).filter((key) => key.includes(' guest '))`, [])
+    await site.shows('♥1')
+    expect(await site.likesOf(site.user!)).toEqual([site.id])
   })
 
   test("a user who leaves while the guest's like moves counts once", async () => {
@@ -119,7 +134,7 @@ inBrowsers({ main: false, settings: withTickets }, () => {
     await site.open('guest', element('like-button', site.id))
     await site.click()
     await site.shows('♥1')
-    await site.visit('')
+    await site.visit(renewal())
     site.hold(/^GET .viewers.me.likes.ids=/)
     await site.signIn()
     await eventually(total).toBe(2)

@@ -14,10 +14,13 @@ export const guest = '\0guest'
 /** `since` is when the token came, and `receipt` is that of the guest's last write. */
 type Pass = { token: string; since: number; receipt?: string | undefined }
 type Admission = Omit<Pass, 'since'>
-type Page = { likes: { id: string; ticket?: string }[]; cursor?: string; stale: boolean }
+type Page = { likes: { id: string }[]; cursor?: string; stale: boolean }
 
-/** Gives a like to the present viewer, and reports whether that viewer has it. `takeBack` takes it from the guest ahead of that. */
-export type Take = (id: string, ticket: string | undefined, takeBack: () => Promise<unknown>) => Promise<boolean>
+/** Takes a like from the guest. */
+export type TakeBack = () => Promise<unknown>
+
+/** Gives a like to the present viewer, and reports whether the guest's can go. It may also call `takeBack` itself, at any time. */
+export type Take = (id: string, takeBack: TakeBack) => Promise<boolean>
 
 const renewAfter = 86_400_000 // milliseconds; a guest who comes by during a rotation of the site's secret gets the new one
 
@@ -85,8 +88,9 @@ export class Guest {
 
   /** Takes each like back once it was taken, so an interrupted move loses nothing. Erases a guest who has none left. */
   async #move(name: string, take: Take): Promise<void> {
+    const isPresent = () => name === 'pass' && this.exists
     const request = async <T>(method: Method, path: string): Promise<T> => {
-      if (name === 'pass' && this.exists) return this.request(method, path)
+      if (isPresent()) return this.request(method, path)
       const { token } = this.#pass(name) ?? raise(new LikeError('failed', 'another tab has moved the guest', 0))
       return this.#send(name, token, method, path)
     }
@@ -99,9 +103,9 @@ export class Guest {
       if (likes.length === 0 && stale) throw new LikeError('failed', "the guest's likes may be out of date", 0)
       if (likes.length === 0) break
       let stays = false
-      for (const { id, ticket } of likes) {
-        const takeBack = () => request('DELETE', pathOf(id))
-        if (await take(id, ticket, takeBack)) await takeBack()
+      for (const { id } of likes) {
+        const takeBack = async () => (isPresent() || this.#pass(name)) && request('DELETE', pathOf(id)) // another tab may have erased the guest
+        if (await take(id, takeBack)) await takeBack()
         else stays = true
       }
       if (stays && !cursor) return

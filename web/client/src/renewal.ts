@@ -5,7 +5,7 @@ import type { LikeCounter } from './index.js'
 import { logOnce } from './log.js'
 import { page } from './page.js'
 import { inTime } from './requests.js'
-import { allows, expiryOf, isTicket, uses, type Held, type Tickets } from './tickets.js'
+import { allows, expiryOf, isTicket, uses, type Held, type Renewer, type Tickets } from './tickets.js'
 
 type Given = Readonly<Record<string, string | readonly string[] | null | undefined>>
 
@@ -37,7 +37,7 @@ const soon = 300_000 // a ticket is renewed at most this long before it expires,
 const worksFor = 10_000 // a new ticket that is refused sooner than this is a failure
 const pause = { first: 1000, last: 60_000 }
 
-class Renewal {
+class Renewal implements Renewer {
   readonly #tickets: Tickets
   readonly #source: TicketSource
   readonly #plans = new WeakMap<Held, Plan>()
@@ -72,6 +72,13 @@ class Renewal {
     if (this.#planned) return
     this.#planned = true
     this.#wakeIn(gather)
+  }
+
+  async fetch(ids: string[]): Promise<string[][] | undefined> {
+    const given = await inTime(() => this.#source([...ids])).then(entriesOf).catch((error: unknown) => {
+      logOnce('warn', `like counter: no new tickets: ${String(error)}`)
+    })
+    return given ? ids.map((id) => [given.get(id) || []].flat().map((ticket) => String(ticket).trim())) : undefined
   }
 
   #wakeIn(wait: number): void {
@@ -114,13 +121,11 @@ class Renewal {
 
   async #ask(videos: [id: string, held: Held][]): Promise<void> {
     this.#asking = true
-    const given = await inTime(() => this.#source(videos.map(([id]) => id))).then(entriesOf).catch((error: unknown) => {
-      logOnce('warn', `like counter: no new tickets: ${String(error)}`)
-    })
+    const given = await this.fetch(videos.map(([id]) => id))
     this.#notBefore = 0
-    for (const [id, held] of videos) {
+    for (const [i, [id, held]] of videos.entries()) {
       const plan = this.#planOf(held)
-      const tickets = given ? [given.get(id) || []].flat().map((ticket) => String(ticket).trim()) : undefined
+      const tickets = given?.[i]
       if (this.#take(id, held, tickets)) Object.assign(plan, { ahead: Infinity, notBefore: 0, answered: tickets!.length > 0 ? Date.now() : -Infinity })
       else this.#failed(plan)
       if (!given) this.#notBefore = Math.max(this.#notBefore, plan.notBefore)

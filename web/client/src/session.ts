@@ -128,6 +128,11 @@ export class Session {
     return this.#guest.exists
   }
 
+  /** Reports whether the site's likes need tickets. */
+  needsTickets(): Promise<boolean> {
+    return this.#site.tickets()
+  }
+
   /** Renews a guest's token, and passes to `take` the likes of this browser's guests other than the present viewer. */
   async adoptGuest(take: Take): Promise<void> {
     const isGuest = this.who === guest

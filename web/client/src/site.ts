@@ -4,7 +4,7 @@ import { LikeError } from './like-error.js'
 import { send, trimmed, type Method } from './requests.js'
 
 /** What a gateway's /config.json says. */
-type Config = { api: string; guests?: boolean }
+type Config = { api: string; guests?: boolean; tickets?: string }
 
 /**
  * The gateway and the API of a site. A click outlives its page only if it need not ask for the API's address first,
@@ -40,6 +40,12 @@ export class Site {
     this.#cached ??= send<Config>(`${this.gateway}/config.json`, { cache: 'force-cache' })
     const config = await this.#cached.catch(() => this.#load())
     return !!(this.#config ??= config).guests
+  }
+
+  /** Reports whether likes need tickets. A gateway that serves no configuration is taken to need none. */
+  async tickets(): Promise<boolean> {
+    const config = await this.#load().catch((error: LikeError) => this.#config ?? (error.retryAfter === undefined ? undefined : raise(error)))
+    return !!config?.tickets
   }
 
   /** Sends a GET to the gateway, and other requests to the API. Throws a LikeError. */

@@ -9,7 +9,7 @@ export type Use = 'see' | 'like' | 'hearts'
 
 export const uses: readonly Use[] = ['see', 'like', 'hearts']
 
-const firsts = { see: /^[\dsh]/, like: /^[\dlm]/, hearts: /^h/ } // a digit begins a ticket without a letter
+const firsts = { see: /^[\dsh]/, like: /^[\dl]/, hearts: /^h/ } // a digit begins a ticket without a letter
 export const allows = (ticket: string, use: Use): boolean => firsts[use].test(ticket)
 
 /** Reports whether a text has a ticket's form. It is lenient, since a server says best what is wrong with a MAC. */
@@ -21,6 +21,15 @@ type Need = { error: LikeError; state: 'asked' | 'unmet' | 'denied' }
 /** `good` has the longest-lasting ticket first. `users` are those that `keep` has added. */
 export type Held = { good: string[]; bad: Set<string | undefined>; needs: Map<Use, Need>; users: Set<() => void> }
 
+/** Calls the site's function. */
+export type Renewer = {
+  /** Looks at all videos again. */
+  plan(): void
+  refused(held: Held, ticket: string | undefined): void
+  /** Asks once, apart from the plan, and keeps nothing. Returns a list for each id, or nothing if the function fails. */
+  fetch(ids: string[]): Promise<string[][] | undefined>
+}
+
 /** Returns when a ticket expires, in milliseconds. */
 export const expiryOf = (ticket: string): number => 1000 * Number(/\d+/.exec(ticket)) || Infinity
 
@@ -30,13 +39,16 @@ export const ticketQuery = (ticket: string | undefined): string => (ticket ? `?t
 export class Tickets {
   readonly videos = new Map<string, Held>()
   readonly #listeners = new Set<(id: string) => void>()
-  /** Set if the site has given a function for new tickets. `plan` makes it look at all videos again. */
-  renewal: { plan(): void; refused(held: Held, ticket: string | undefined): void } | undefined
+  /** Called with a video that gets a ticket, and without one when the site's function may have tickets that it had not. */
+  readonly supplied = new Set<(id?: string) => void>()
+  /** Set if the site has given a function for new tickets. */
+  renewal: Renewer | undefined
 
   /** Forgets for which videos the site had no ticket, since another user may get one. */
   askAgain(): void {
     for (const { needs } of this.videos.values()) for (const need of needs.values()) if (need.state === 'denied') need.state = 'unmet'
     this.renewal?.plan()
+    for (const listener of this.supplied) listener()
   }
 
   /** Adds a ticket for a video. A page may offer an old one again at any time, so a refused one is ignored. */
@@ -51,6 +63,7 @@ export class Tickets {
     const met = [...held.needs.keys()].filter((use) => this.of(id, use))
     for (const use of met) held.needs.delete(use)
     if (met.length > 0) this.tell(id)
+    for (const listener of this.supplied) listener(id)
   }
 
   /** Returns the ticket for a use that lasts longest. */

@@ -4,13 +4,14 @@ import { attempt } from './attempt.js'
 import { Choice, type Click, type News, type Read } from './choice.js'
 import { Count } from './count.js'
 import { counterOf } from './counters.js'
-import { guest, type Take } from './guest.js'
+import { guest } from './guest.js'
 import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Recents, Watches } from './kept.js'
-import { isOfTicket, LikeError } from './like-error.js'
+import { LikeError } from './like-error.js'
 import { logOnce } from './log.js'
-import { page, shown } from './page.js'
+import { limitedFor, Move, type Moving } from './move.js'
+import { page } from './page.js'
 import { Pairs } from './pairs.js'
 import { Session, type ViewerOptions } from './session.js'
 import type { Freshness } from './types.js'
@@ -35,8 +36,6 @@ type Message = { who: string | null; id?: string | undefined; news?: News }
 const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
 const atOnce = 200 // videos in one read
 const recheckAfter = 60_000 // milliseconds between reads of the hearts that have no live total
-const moveAgain = 5000 // milliseconds after which the move of a guest's likes goes on, at least
-const limitedFor = 600_000 // the same, if the user could not take a like
 
 /** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
 export class Viewer {
@@ -54,6 +53,7 @@ export class Viewer {
   #timer: ReturnType<typeof setTimeout> | undefined
   #wakeAt = Infinity
   #rechecks: ReturnType<typeof setTimeout> | undefined
+  #move: Move | undefined // of guests' likes to the present viewer
   #finishMove: (() => void) | undefined // set while a like may be both the guest's and the viewer's
 
   /** The counts come from `counter`; by default, from the one that the elements of this gateway share. */
@@ -113,6 +113,7 @@ export class Viewer {
       this.#show(video)
     }
     await Promise.all([...this.#videos.values()].map(({ choice, waiters }) => choice.pending && new Promise((done) => waiters.push(done))))
+    await this.#move?.unlike()
     if (who !== undefined && who !== this.#session.who) throw this.#session.gone()
     const click = { liked: false, at: Date.now() }
     const news = { click, receipt: await this.#pairs.write('DELETE') }
@@ -206,6 +207,7 @@ export class Viewer {
     const open = () => attempt(() => {
       this.#tabs = new BroadcastChannel(`like-button ${this.#session.gateway}`)
       this.#tabs.onmessage = ({ data: { who, id, news } }: MessageEvent<Message>) => {
+        if (who === this.#session.who && news?.click?.liked === false) this.#move?.unlike(id)?.catch(() => undefined) // the next move tries again
         if (who === this.#session.who) return news && this.#hear(id, news)
         if (!news) this.#identify() // the user may have changed here, too
       }
@@ -264,6 +266,7 @@ export class Viewer {
     const { who } = this.#session
     if (who) this.#resume(who)
     this.#watch()
+    this.#move?.refresh()
     // A click without a viewer is for whoever is signed in by now.
     this.#session.identify().then(() => this.#signsIn && this.#session.who && this.#resume(undefined), () => undefined)
   }
@@ -275,6 +278,8 @@ export class Viewer {
 
   #changed(anew: boolean): void {
     const { who } = this.#session
+    this.#move?.end()
+    this.#move = undefined
     if (who !== undefined) this.#tell()
     if (anew) {
       this.#pairs.forget()
@@ -298,7 +303,7 @@ export class Viewer {
     this.#resume(who)
     this.#watch()
     if (who !== guest) this.#watches.forget(guest) // the browser's next guest is another viewer
-    void this.#adoptGuest(who)
+    this.#move = this.#newMove(who)
   }
 
   /** Takes over a viewer's clicks in the outbox. */
@@ -323,40 +328,42 @@ export class Viewer {
     }
   }
 
-  /** Gives the likes and the unsent clicks of this browser's earlier guests to the present viewer. */
-  async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
-    const take: Take = async (id, given, takeBack) => {
-      await shown() // a phone may end a hidden page without a word
-      if (who !== this.#session.who) throw this.#session.gone()
-      const ticket = (who !== guest && given) || this.counter.tickets.of(id, 'like')
-      const at = Date.now()
-      if (page && !this.#listens) this.#listen(page)
-      // If the page ends now, the like must not count twice. As an unsent click, it is not lost either.
-      this.#finishMove = () => {
-        this.#finishMove = undefined
-        if (who !== this.#session.who || !this.#outbox.put({ who, id, click: { liked: true, at, until: Date.now() + keptFor }, ticket })) return
-        takeBack().catch(() => undefined) // the next move finds it again
-        this.#resume(who)
-      }
-      const taken = await this.#give(id, ticket).catch((error: LikeError) => error)
-      // After other failures the viewer may have the like. Firefox and WebKit abort requests before `pagehide`.
-      if (typeof taken === 'boolean' || taken.kind === 'refused' || taken.status === 429) this.#finishMove = undefined
-      return typeof taken === 'boolean' ? taken : raise(taken)
-    }
-    const error = await this.#session.adoptGuest(take).catch((error: LikeError) => error)
-    if (who !== this.#session.who) return
-    if (error?.retryAfter !== undefined) setTimeout(() => void this.#adoptGuest(who, Math.min(2 * pause, limitedFor)), Math.max(error.retryAfter, pause))
-    else if (who !== guest) this.#resume(guest)
+  /** Returns the move of this browser's earlier guests to the present viewer. Their unsent clicks follow their likes. */
+  #newMove(who: string): Move {
+    return new Move(this.#session, this.counter.tickets, {
+      give: (like) => this.#adopt(who, like),
+      check: (ids) => this.check(ids),
+      changed: (id) => this.#hear(id, {}),
+      passed: () => who !== guest && this.#resume(guest),
+    })
   }
 
-  /** Likes a video without a click, and reports whether the viewer has that like. */
-  async #give(id: string, ticket: string | undefined): Promise<boolean> {
-    const receipt = await this.#pairs.write('PUT', id, ticket).catch((error: LikeError) => (error.status === 404 || isOfTicket(error) ? undefined : raise(error)))
-    if (!receipt) return false // the site no longer has that video, or does not let it be liked
-    this.#tell(id, { receipt })
-    this.#hear(id, { receipt })
-    const { liked } = await this.#pairs.check([id], receipt)
-    return liked.includes(id) || raise(new LikeError('refused', 'the viewer may be at a limit', limitedFor))
+  async #adopt(who: string, { id, ticket, valid, wanted, takeBack }: Moving): Promise<void> {
+    const at = Date.now()
+    if (page && !this.#listens) this.#listen(page)
+    // If the page ends now, the like must not count twice. As an unsent click, it is not lost either.
+    const finish = () => {
+      this.#finishMove = undefined
+      if (who !== this.#session.who || !wanted()) return
+      if (!this.#outbox.put({ who, id, click: { liked: true, at, until: Date.now() + keptFor }, ticket })) return
+      takeBack().catch(() => undefined) // the next move finds it again
+      this.#resume(who)
+    }
+    this.#finishMove = valid ? finish : undefined
+    try {
+      const receipt = await this.#pairs.write('PUT', id, ticket)
+      if (!valid) this.#finishMove = finish
+      this.#tell(id, { receipt })
+      this.#hear(id, { receipt })
+      const { liked } = await this.#pairs.check([id], receipt)
+      if (!liked.includes(id)) throw new LikeError('refused', 'the viewer may be at a limit', limitedFor)
+      this.#finishMove = undefined
+    } catch (error) {
+      // After other failures the viewer may have the like. Firefox and WebKit abort requests before `pagehide`.
+      const { kind, status } = error as LikeError
+      if (kind === 'refused' || kind === 'ticket' || status === 404 || status === 429) this.#finishMove = undefined
+      throw error
+    }
   }
 
   #tell(id?: string, news?: News): void {
@@ -445,6 +452,8 @@ export class Viewer {
 
   /** Writes a click. A like that lacks a ticket fails for now, if a new one may come. Only a button can ask its page for one. */
   async #write(id: string, { liked, until }: Click): Promise<string> {
+    const ofGuest = !liked && this.#move?.unlike(id)
+    if (ofGuest) await ofGuest
     if (!liked) return this.#pairs.write('DELETE', id)
     const { tickets } = this.counter
     return tickets.spend(id, 'like', (ticket) => this.#pairs.write('PUT', id, ticket), !!(until ?? tickets.renewal))
@@ -468,7 +477,7 @@ export class Viewer {
     const answer = await this.#pairs.check(ids, after).catch((error: LikeError) => error)
     const abandoned = !!after && this.#pairs.abandoned(after, sent)
     for (const id of ids) {
-      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale, abandoned }
+      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id) || !!this.#move?.keeps(id), stale: answer.stale, abandoned }
       const video = this.#videos.get(id)
       if (!video) continue
       const { choice, count, choice: { liked } } = video
