@@ -531,15 +531,16 @@ pa = [
 	"hearts"
 ], ma = {
 	see: /^[\dsh]/,
-	like: /^[\dlm]/,
+	like: /^[\dl]/,
 	hearts: /^h/
 }, ha = (e, t) => ma[t].test(e), ga = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), _a = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, eo = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakSet(), no = class {
 	constructor() {
-		v(this, to), T(this, "videos", /* @__PURE__ */ new Map()), f(this, eo, /* @__PURE__ */ new Set()), T(this, "renewal", void 0);
+		v(this, to), T(this, "videos", /* @__PURE__ */ new Map()), f(this, eo, /* @__PURE__ */ new Set()), T(this, "supplied", /* @__PURE__ */ new Set()), T(this, "renewal", void 0);
 	}
 	askAgain() {
 		for (let { needs: e } of this.videos.values()) for (let t of e.values()) t.state === "denied" && (t.state = "unmet");
 		this.renewal?.plan();
+		for (let e of this.supplied) e();
 	}
 	offer(e, t) {
 		let n = t?.trim();
@@ -551,6 +552,7 @@ pa = [
 		let i = [...r.needs.keys()].filter((t) => this.of(e, t));
 		for (let e of i) r.needs.delete(e);
 		i.length > 0 && this.tell(e);
+		for (let t of this.supplied) t(e);
 	}
 	of(e, t) {
 		return this.videos.get(e)?.good.find((e) => ha(e, t));
@@ -1040,6 +1042,12 @@ var cl = 50, ll = 3e5, ul = 1e4, dl = {
 	plan() {
 		m(tu, this) || (h(tu, this, !0), p(D, this, iu).call(this, cl));
 	}
+	async fetch(e) {
+		let t = await la(() => m(pl, this).call(this, [...e])).then(mu).catch((e) => {
+			o("warn", `like counter: no new tickets: ${String(e)}`);
+		});
+		return t ? e.map((e) => [t.get(e) || []].flat().map((e) => String(e).trim())) : void 0;
+	}
 };
 function iu(e) {
 	clearTimeout(m(nu, this)), e < 1e400 && h(nu, this, setTimeout(() => p(D, this, au).call(this), Math.min(e, dl.last)));
@@ -1074,16 +1082,14 @@ function su(e) {
 }
 async function cu(e) {
 	h(eu, this, !0);
-	let t = await la(() => m(pl, this).call(this, e.map(([e]) => e))).then(mu).catch((e) => {
-		o("warn", `like counter: no new tickets: ${String(e)}`);
-	});
+	let t = await this.fetch(e.map(([e]) => e));
 	h(_l, this, 0);
-	for (let [n, r] of e) {
-		let e = p(D, this, su).call(this, r), i = t ? [t.get(n) || []].flat().map((e) => String(e).trim()) : void 0;
-		p(D, this, lu).call(this, n, r, i) ? Object.assign(e, {
+	for (let [n, [r, i]] of e.entries()) {
+		let e = p(D, this, su).call(this, i), a = t?.[n];
+		p(D, this, lu).call(this, r, i, a) ? Object.assign(e, {
 			ahead: 1e400,
 			notBefore: 0,
-			answered: i.length > 0 ? Date.now() : -1e400
+			answered: a.length > 0 ? Date.now() : -1e400
 		}) : p(D, this, uu).call(this, e), t || h(_l, this, Math.max(m(_l, this), e.notBefore));
 	}
 	h(eu, this, !1), this.plan();
@@ -1109,9 +1115,9 @@ r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll
 var hu = 6e4, gu = 5e3, _u = {
 	first: 500,
 	last: 3e4
-}, ed = 3e3, td = 6e4, nd = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), rd = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), hd = class e {
+}, ed = 3e3, td = 6e4, nd = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), rd = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakSet(), gd = class e {
 	constructor(e) {
-		v(this, F), f(this, nd, void 0), f(this, O, void 0), f(this, k, void 0), f(this, A, 0), f(this, j, "idle"), f(this, rd, void 0), f(this, M, void 0), f(this, id, void 0), f(this, ad, void 0), f(this, N, []), f(this, od, 0), f(this, sd, 0), f(this, cd, !1), f(this, ld, 1e400), f(this, ud, 0), f(this, P, 0), f(this, dd, 0), f(this, fd, []), f(this, pd, void 0), f(this, md, void 0), h(nd, this, e);
+		v(this, P), f(this, nd, void 0), f(this, O, void 0), f(this, k, void 0), f(this, A, 0), f(this, j, "idle"), f(this, rd, void 0), f(this, M, void 0), f(this, id, void 0), f(this, ad, void 0), f(this, N, []), f(this, od, 0), f(this, sd, 0), f(this, cd, !1), f(this, ld, 1e400), f(this, ud, 0), f(this, dd, 0), f(this, fd, 0), f(this, pd, []), f(this, md, void 0), f(this, hd, void 0), h(nd, this, e);
 	}
 	get liked() {
 		return m(j, this) === "await" ? m(rd, this).liked : m(j, this) === "write" ? m(k, this).liked : m(O, this);
@@ -1135,7 +1141,7 @@ var hu = 6e4, gu = 5e3, _u = {
 		return {
 			at: m(A, this),
 			click: e ? m(k, this) : void 0,
-			lost: m(fd, this)
+			lost: m(pd, this)
 		};
 	}
 	get delayed() {
@@ -1145,42 +1151,42 @@ var hu = 6e4, gu = 5e3, _u = {
 		return m(j, this) === "write" && !m(cd, this) ? m(ld, this) : 1e400;
 	}
 	get clickError() {
-		return m(pd, this);
+		return m(md, this);
 	}
 	get readError() {
-		return m(md, this);
+		return m(hd, this);
 	}
 	get due() {
 		return m(M, this) ? 1e400 : m(j, this) === "await" ? Math.max(m(ud, this), m(rd, this).until) : m(j, this) === "write" ? m(od, this) : m(ud, this);
 	}
 	busy(e) {
-		return this.pending || m(fd, this).some(({ until: t }) => e < t + gu);
+		return this.pending || m(pd, this).some(({ until: t }) => e < t + gu);
 	}
 	assume(e) {
 		m(O, this) ?? h(O, this, e);
 	}
 	press(e, t, n) {
-		p(F, this, _d).call(this, {
+		p(P, this, ef).call(this, {
 			liked: e,
 			at: Math.max(t, m(A, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t, n = !0) {
-		p(F, this, gd).call(this, e.at) && (n && p(F, this, tf).call(this, {
+		p(P, this, _d).call(this, e.at) && (n && p(P, this, nf).call(this, {
 			...e,
 			until: t + hu
-		}), p(F, this, _d).call(this, e));
+		}), p(P, this, ef).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && m(j, this) !== "write" && p(F, this, gd).call(this, e)) {
-			if (h(A, this, e), h(k, this, void 0), h(pd, this, void 0), h(N, this, [.../* @__PURE__ */ new Set([...m(N, this), ...n])]), this.hear({}), r) {
+		if (t !== void 0 && m(j, this) !== "write" && p(P, this, _d).call(this, e)) {
+			if (h(A, this, e), h(k, this, void 0), h(md, this, void 0), h(N, this, [.../* @__PURE__ */ new Set([...m(N, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
 				h(j, this, "await"), h(rd, this, {
 					liked: t,
 					at: e,
 					until: n + gu
-				}), p(F, this, tf).call(this, {
+				}), p(P, this, nf).call(this, {
 					liked: t,
 					at: e,
 					until: n + hu
@@ -1189,19 +1195,19 @@ var hu = 6e4, gu = 5e3, _u = {
 		}
 	}
 	join({ at: e, click: t, lost: n }) {
-		for (let e of n) p(F, this, tf).call(this, e);
-		m(j, this) === "write" || e < m(A, this) || (e > m(A, this) && h(k, this, void 0), !t || e === m(A, this) && m(pd, this) || (h(A, this, e), m(k, this) ?? h(k, this, t)));
+		for (let e of n) p(P, this, nf).call(this, e);
+		m(j, this) === "write" || e < m(A, this) || (e > m(A, this) && h(k, this, void 0), !t || e === m(A, this) && m(md, this) || (h(A, this, e), m(k, this) ?? h(k, this, t)));
 	}
 	leave(e, t = !1) {
 		if (m(j, this) !== "write") return;
 		let n = m(k, this);
 		if (t && m(M, this)?.click === n) return;
-		m(M, this) && p(F, this, tf).call(this, {
+		m(M, this) && p(P, this, nf).call(this, {
 			...m(M, this).click,
 			until: e + hu
 		});
-		let r = m(fd, this).some(({ liked: e }) => e !== n.liked), i = m(P, this) === 0 && e >= m(sd, this);
-		if (m(id, this)?.liked !== n.liked && (r || i)) return p(F, this, tf).call(this, {
+		let r = m(pd, this).some(({ liked: e }) => e !== n.liked), i = m(dd, this) === 0 && e >= m(sd, this);
+		if (m(id, this)?.liked !== n.liked && (r || i)) return p(P, this, nf).call(this, {
 			...n,
 			until: e + hu
 		}), h(id, this, n), n;
@@ -1221,11 +1227,11 @@ var hu = 6e4, gu = 5e3, _u = {
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		h(ad, this, void 0), h(ud, this, 0), t && m(N, this).push(t), n && p(F, this, tf).call(this, n), e && (m(M, this) && m(M, this).click.liked !== e.liked && (m(M, this).crossed = !0), e.at > m(A, this) || e.at === m(A, this) && (e.liked || !m(k, this)?.liked) ? (h(A, this, e.at), h(k, this, e), h(O, this, e.liked), h(pd, this, void 0), h(P, this, 0), m(M, this) || h(j, this, "idle")) : m(k, this) && m(k, this).liked !== e.liked && p(F, this, rf).call(this));
+		h(ad, this, void 0), h(ud, this, 0), t && m(N, this).push(t), n && p(P, this, nf).call(this, n), e && (m(M, this) && m(M, this).click.liked !== e.liked && (m(M, this).crossed = !0), e.at > m(A, this) || e.at === m(A, this) && (e.liked || !m(k, this)?.liked) ? (h(A, this, e.at), h(k, this, e), h(O, this, e.liked), h(md, this, void 0), h(dd, this, 0), m(M, this) || h(j, this, "idle")) : m(k, this) && m(k, this).liked !== e.liked && p(P, this, af).call(this));
 	}
 	next(e) {
 		var t;
-		if (e >= this.slowAt && h(cd, this, !0), !(e < this.due)) return m(j, this) === "write" ? (h(P, this, (t = m(P, this), ++t)), h(ld, this, Math.min(m(ld, this), e + ed)), h(id, this, m(k, this)), h(M, this, {
+		if (e >= this.slowAt && h(cd, this, !0), !(e < this.due)) return m(j, this) === "write" ? (h(dd, this, (t = m(dd, this), ++t)), h(ld, this, Math.min(m(ld, this), e + ed)), h(id, this, m(k, this)), h(M, this, {
 			click: m(k, this),
 			covers: m(N, this).length,
 			crossed: !1
@@ -1233,109 +1239,109 @@ var hu = 6e4, gu = 5e3, _u = {
 	}
 	wrote(e, t) {
 		let { click: n, covers: r, crossed: a } = m(M, this), o = n.liked === m(k, this).liked;
-		if (h(M, this, void 0), h(id, this, void 0), h(ud, this, h(dd, this, 0)), typeof e == "string") return h(cd, this, !1), h(ld, this, 1e400), m(N, this).splice(0, r, e), h(O, this, n.liked), o && !a && h(j, this, "verify"), {
+		if (h(M, this, void 0), h(id, this, void 0), h(ud, this, h(fd, this, 0)), typeof e == "string") return h(cd, this, !1), h(ld, this, 1e400), m(N, this).splice(0, r, e), h(O, this, n.liked), o && !a && h(j, this, "verify"), {
 			click: o ? m(k, this) : n,
 			receipt: e
 		};
 		let { retryAfter: s = 1e400 } = e;
 		i(e) || h(cd, this, !0);
-		let c = t + s < (m(k, this).until ?? 0), l = o && !c && (s > td || m(P, this) >= 5);
-		return (c || s <= td) && (h(sd, this, t + s), h(od, this, t + (l ? s : p(F, this, af).call(this, m(P, this), s)))), l && (h(cd, this, !1), h(j, this, "idle"), h(k, this, void 0), h(pd, this, e)), s < 1e400 && e.status !== 429 && !i(e) ? { lost: p(F, this, tf).call(this, {
+		let c = t + s < (m(k, this).until ?? 0), l = o && !c && (s > td || m(dd, this) >= 5);
+		return (c || s <= td) && (h(sd, this, t + s), h(od, this, t + (l ? s : p(P, this, of).call(this, m(dd, this), s)))), l && (h(cd, this, !1), h(j, this, "idle"), h(k, this, void 0), h(md, this, e)), s < 1e400 && e.status !== 429 && !i(e) ? { lost: p(P, this, nf).call(this, {
 			...n,
 			until: t + hu
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === m(ad, this) && (h(ad, this, void 0), h(md, this, t instanceof E ? t : void 0), t instanceof E ? p(F, this, nf).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(O, this) ?? h(O, this, t.liked), p(F, this, nf).call(this, 0, r)) : (h(dd, this, 0), m(N, this).shift(), t.abandoned && m(N, this).length === 0 && t.liked !== m(O, this) && h(pd, this, new E("failed", "the click could not be confirmed")), m(N, this).length === 0 ? p(F, this, ef).call(this, t.liked, n, r) : h(ud, this, 0)), !0);
+		return e === m(ad, this) && (h(ad, this, void 0), h(hd, this, t instanceof E ? t : void 0), t instanceof E ? p(P, this, rf).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(O, this) ?? h(O, this, t.liked), p(P, this, rf).call(this, 0, r)) : (h(fd, this, 0), m(N, this).shift(), t.abandoned && m(N, this).length === 0 && t.liked !== m(O, this) && h(md, this, new E("failed", "the click could not be confirmed")), m(N, this).length === 0 ? p(P, this, tf).call(this, t.liked, n, r) : h(ud, this, 0)), !0);
 	}
 };
-function gd(e) {
+function _d(e) {
 	return e > m(A, this) || e === m(A, this) && m(j, this) === "await";
 }
-function _d(e) {
-	h(A, this, e.at), h(k, this, e), h(P, this, 0), this.hurry(), p(F, this, rf).call(this);
+function ef(e) {
+	h(A, this, e.at), h(k, this, e), h(dd, this, 0), this.hurry(), p(P, this, af).call(this);
 }
-function ef(e, t, n) {
+function tf(e, t, n) {
 	let r = m(k, this)?.liked === !e;
 	h(O, this, e);
-	let i = m(fd, this).some((n) => n.liked === e && n.at <= m(A, this) && t < n.until + 6e4);
-	if (h(fd, this, m(fd, this).filter(({ until: e }) => t < e)), r && i && (m(P, this) < 5 || n < (m(k, this).until ?? 0))) return h(od, this, Math.max(m(od, this), n + p(F, this, af).call(this, m(P, this), 0))), p(F, this, rf).call(this);
-	r && !e && this.pending && h(pd, this, new E("refused", "the like was not counted; the viewer may be at a limit")), r || h(P, this, 0), m(fd, this).some((t) => t.liked !== e) && h(ud, this, n + gu), h(j, this, "idle");
+	let i = m(pd, this).some((n) => n.liked === e && n.at <= m(A, this) && t < n.until + 6e4);
+	if (h(pd, this, m(pd, this).filter(({ until: e }) => t < e)), r && i && (m(dd, this) < 5 || n < (m(k, this).until ?? 0))) return h(od, this, Math.max(m(od, this), n + p(P, this, of).call(this, m(dd, this), 0))), p(P, this, af).call(this);
+	r && !e && this.pending && h(md, this, new E("refused", "the like was not counted; the viewer may be at a limit")), r || h(dd, this, 0), m(pd, this).some((t) => t.liked !== e) && h(ud, this, n + gu), h(j, this, "idle");
 }
-function tf(e) {
-	return m(fd, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(fd, this, [...m(fd, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+function nf(e) {
+	return m(pd, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(pd, this, [...m(pd, this).filter(({ liked: t }) => t !== e.liked), e]), e;
 }
-function nf(e, t) {
+function rf(e, t) {
 	var n;
-	(h(dd, this, (n = m(dd, this), ++n)) >= 5 || e === void 0) && h(j, this, "idle"), e !== void 0 && h(ud, this, t + p(F, this, af).call(this, m(dd, this), Math.min(e, td)));
+	(h(fd, this, (n = m(fd, this), ++n)) >= 5 || e === void 0) && h(j, this, "idle"), e !== void 0 && h(ud, this, t + p(P, this, of).call(this, m(fd, this), Math.min(e, td)));
 }
-function rf() {
-	m(j, this) !== "write" && h(ld, this, 1e400), h(j, this, "write"), h(ad, this, h(pd, this, void 0));
+function af() {
+	m(j, this) !== "write" && h(ld, this, 1e400), h(j, this, "write"), h(ad, this, h(md, this, void 0));
 }
-function af(e, t) {
+function of(e, t) {
 	return Math.max(t, Math.min(_u.first * 2 ** (e - 1), _u.last)) * (1 + m(nd, this).call(this) / 2);
 }
 // client/src/count.ts
-var of = 1e4, sf = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakSet(), df = class {
+var sf = 1e4, cf = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakSet(), ff = class {
 	constructor() {
-		v(this, uf), f(this, sf, void 0), f(this, I, void 0), f(this, L, void 0), f(this, cf, !1), f(this, lf, void 0);
+		v(this, df), f(this, cf, void 0), f(this, F, void 0), f(this, I, void 0), f(this, lf, !1), f(this, uf, void 0);
 	}
 	get held() {
-		return m(L, this) === void 0 ? void 0 : {
-			others: m(I, this),
-			until: m(L, this)
+		return m(I, this) === void 0 ? void 0 : {
+			others: m(F, this),
+			until: m(I, this)
 		};
 	}
 	get due() {
-		return m(L, this) ?? 1e400;
+		return m(I, this) ?? 1e400;
 	}
 	hold(e) {
-		m(I, this) ?? h(I, this, p(uf, this, ff).call(this, e) ?? m(lf, this)?.others), h(L, this, 1e400);
+		m(F, this) ?? h(F, this, p(df, this, pf).call(this, e) ?? m(uf, this)?.others), h(I, this, 1e400);
 	}
 	mark(e) {
-		m(lf, this) ?? h(lf, this, { others: m(I, this) ?? p(uf, this, ff).call(this, e) });
+		m(uf, this) ?? h(uf, this, { others: m(F, this) ?? p(df, this, pf).call(this, e) });
 	}
 	checked(e) {
-		e && m(lf, this) && this.hold(void 0), h(lf, this, void 0);
+		e && m(uf, this) && this.hold(void 0), h(uf, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		m(I, this) ?? h(I, this, m(lf, this)?.others), h(L, this, Math.max(m(L, this) ?? 0, t)), e !== void 0 && (h(I, this, Math.max(m(I, this) ?? e, e)), h(cf, this, !0));
+		m(F, this) ?? h(F, this, m(uf, this)?.others), h(I, this, Math.max(m(I, this) ?? 0, t)), e !== void 0 && (h(F, this, Math.max(m(F, this) ?? e, e)), h(lf, this, !0));
 	}
 	release() {
-		h(I, this, h(L, this, void 0)), h(cf, this, !1);
+		h(F, this, h(I, this, void 0)), h(lf, this, !1);
 	}
 	update(e, t, n) {
-		h(sf, this, e), m(L, this) !== void 0 && h(L, this, t ? 1e400 : Math.min(m(L, this), n + of)), m(I, this) !== void 0 && e !== void 0 && (h(I, this, Math.max(m(I, this), e - 1)), m(cf, this) || h(I, this, Math.min(m(I, this), e)));
+		h(cf, this, e), m(I, this) !== void 0 && h(I, this, t ? 1e400 : Math.min(m(I, this), n + sf)), m(F, this) !== void 0 && e !== void 0 && (h(F, this, Math.max(m(F, this), e - 1)), m(lf, this) || h(F, this, Math.min(m(F, this), e)));
 	}
 	agrees(e) {
-		return m(I, this) !== void 0 && e !== void 0 && this.shown(e) === m(sf, this);
+		return m(F, this) !== void 0 && e !== void 0 && this.shown(e) === m(cf, this);
 	}
 	shown(e) {
-		if (m(sf, this) === void 0) return;
+		if (m(cf, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, m(I, this) === void 0 || e === void 0 ? m(sf, this) : m(I, this) + t);
+		return Math.max(t, m(F, this) === void 0 || e === void 0 ? m(cf, this) : m(F, this) + t);
 	}
 };
-function ff(e) {
-	return m(sf, this) === void 0 || e === void 0 ? void 0 : m(sf, this) - Number(e);
+function pf(e) {
+	return m(cf, this) === void 0 || e === void 0 ? void 0 : m(cf, this) - Number(e);
 }
 // client/src/json.ts
-function pf(e) {
+function mf(e) {
 	return JSON.stringify(e, function(e) {
 		return this[e];
 	});
 }
 // client/src/kept.ts
-var mf = /* @__PURE__ */ new WeakMap(), hf = class {
+var hf = /* @__PURE__ */ new WeakMap(), gf = class {
 	constructor(e, t) {
-		f(this, mf, void 0), h(mf, this, `like-button ${e} ${t} `);
+		f(this, hf, void 0), h(hf, this, `like-button ${e} ${t} `);
 	}
 	get(e) {
-		return gf((t) => JSON.parse(t.getItem(m(mf, this) + e) ?? "")) ?? void 0;
+		return _f((t) => JSON.parse(t.getItem(m(hf, this) + e) ?? "")) ?? void 0;
 	}
 	set(e, t) {
-		let n = m(mf, this) + e;
-		return !!gf((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, pf(t)), !0));
+		let n = m(hf, this) + e;
+		return !!_f((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, mf(t)), !0));
 	}
 	sift(e) {
 		return this.names().flatMap((t) => {
@@ -1344,21 +1350,21 @@ var mf = /* @__PURE__ */ new WeakMap(), hf = class {
 		});
 	}
 	names() {
-		return (gf((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(mf, this))).map((e) => e.slice(m(mf, this).length));
+		return (_f((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(hf, this))).map((e) => e.slice(m(hf, this).length));
 	}
-}, gf = (e) => c(() => _ && e(localStorage)), _f = 36e5, ep = /* @__PURE__ */ new WeakMap(), tp = class {
+}, _f = (e) => c(() => _ && e(localStorage)), ep = 36e5, tp = /* @__PURE__ */ new WeakMap(), np = class {
 	constructor(e, t) {
-		f(this, ep, void 0), h(ep, this, new hf(e, "count")), this.prune(t - _f);
+		f(this, tp, void 0), h(tp, this, new gf(e, "count")), this.prune(t - ep);
 	}
 	ids() {
-		return m(ep, this).names();
+		return m(tp, this).names();
 	}
 	get(e) {
-		return m(ep, this).get(e);
+		return m(tp, this).get(e);
 	}
 	set(e, t, n, r) {
 		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? m(ep, this).set(e, n) : a && m(ep, this).set(e, {
+		a && t < (i.at ?? 0) || (n ? m(tp, this).set(e, n) : a && m(tp, this).set(e, {
 			...i,
 			until: r
 		}));
@@ -1368,171 +1374,266 @@ var mf = /* @__PURE__ */ new WeakMap(), hf = class {
 		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
 	}
 	prune(e) {
-		m(ep, this).sift(({ until: t }) => e < t);
+		m(tp, this).sift(({ until: t }) => e < t);
 	}
-}, np = 1e4, rp = /* @__PURE__ */ new WeakMap(), ip = /* @__PURE__ */ new WeakSet(), ap = class {
+}, rp = 1e4, ip = /* @__PURE__ */ new WeakMap(), ap = /* @__PURE__ */ new WeakSet(), op = class {
 	constructor(e) {
-		v(this, ip), f(this, rp, void 0), h(rp, this, new hf(e, "click"));
+		v(this, ap), f(this, ip, void 0), h(ip, this, new gf(e, "click"));
 	}
 	put(e) {
-		return p(ip, this, op).call(this, e) || m(rp, this).set(up(e), e);
+		return p(ap, this, sp).call(this, e) || m(ip, this).set(dp(e), e);
 	}
 	remove(e) {
-		p(ip, this, op).call(this, e) || m(rp, this).set(up(e));
+		p(ap, this, sp).call(this, e) || m(ip, this).set(dp(e));
 	}
 	all(e) {
-		return m(rp, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + np));
+		return m(ip, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + rp));
 	}
 };
-function op(e) {
-	return (m(rp, this).get(up(e))?.click?.at ?? 0) > e.click.at;
+function sp(e) {
+	return (m(ip, this).get(dp(e))?.click?.at ?? 0) > e.click.at;
 }
-var sp = /* @__PURE__ */ new WeakMap(), cp = class {
+var cp = /* @__PURE__ */ new WeakMap(), lp = class {
 	constructor(e) {
-		f(this, sp, void 0), h(sp, this, new hf(e, "watch"));
+		f(this, cp, void 0), h(cp, this, new gf(e, "watch"));
 	}
 	get(e, t) {
-		let n = m(sp, this).get(up(e));
-		return n && lp(n, t) ? {
+		let n = m(cp, this).get(dp(e));
+		return n && up(n, t) ? {
 			...n,
 			lost: n.lost.filter(({ until: e }) => t < e)
 		} : void 0;
 	}
 	set(e, t, n) {
-		m(sp, this).set(up(e), lp(t, n) ? {
+		m(cp, this).set(dp(e), up(t, n) ? {
 			...e,
 			...t
 		} : void 0);
 	}
 	forget(e) {
-		m(sp, this).sift(({ who: t }) => t !== e);
+		m(cp, this).sift(({ who: t }) => t !== e);
 	}
 	contested(e) {
-		return m(sp, this).sift((t) => lp(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
+		return m(cp, this).sift((t) => up(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
 	}
-}, lp = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), up = ({ who: e, id: t }) => pf([e, t]);
+}, up = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), dp = ({ who: e, id: t }) => mf([e, t]);
 // client/src/token.ts
-function dp(e) {
+function fp(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var fp = /* @__PURE__ */ new Set([
+var pp = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function pp(e) {
-	let t = dp(e);
+function mp(e) {
+	let t = fp(e);
 	if (!t) throw new E("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? pf(Object.entries(t).filter(([e]) => !fp.has(e))));
+	return String(t.sub ?? mf(Object.entries(t).filter(([e]) => !pp.has(e))));
 }
-var mp = 864e5, 
+var hp = 864e5, 
 // client/src/guest.ts
-hp = "\0guest", gp = 864e5, _p = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), nm = class {
+gp = "\0guest", _p = 864e5, em = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), nm = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), rm = class {
 	constructor(e) {
-		v(this, z), f(this, _p, void 0), f(this, R, void 0), f(this, em, void 0), f(this, tm, !1), h(_p, this, e), h(R, this, new hf(e.gateway, "guest"));
+		v(this, R), f(this, em, void 0), f(this, L, void 0), f(this, tm, void 0), f(this, nm, !1), h(em, this, e), h(L, this, new gf(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(om.call(p(z, this)) ?? p(z, this, sm).call(this));
+		return !!(sm.call(p(R, this)) ?? p(R, this, cm).call(this));
 	}
 	get possible() {
-		return this.exists || m(R, this).set("probe", "0".repeat(64)) && m(R, this).set("probe");
+		return this.exists || m(L, this).set("probe", "0".repeat(64)) && m(L, this).set("probe");
 	}
 	async request(e, t, n) {
-		let r = p(z, this, sm).call(this);
+		let r = p(R, this, cm).call(this);
 		try {
-			if (r) return await p(z, this, am).call(this, "pass", r.token, e, t);
+			if (r) return await p(R, this, om).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(om.call(p(z, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(sm.call(p(R, this)) ?? n)) throw e;
 		}
-		if (!om.call(p(z, this)) && !m(R, this).set("secret", fa())) throw new E("failed", "the browser's storage is full");
-		(n || !m(em, this)) && h(em, this, p(z, this, im).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(em, this, void 0)));
-		let { token: i, receipt: a } = await m(em, this);
-		return n ? { receipt: a } : p(z, this, am).call(this, "pass", i, e, t);
+		if (!sm.call(p(R, this)) && !m(L, this).set("secret", fa())) throw new E("failed", "the browser's storage is full");
+		(n || !m(tm, this)) && h(tm, this, p(R, this, am).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(tm, this, void 0)));
+		let { token: i, receipt: a } = await m(tm, this);
+		return n ? { receipt: a } : p(R, this, om).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
-		m(tm, this) || !om.call(p(z, this)) || p(z, this, sm).call(this) || (h(tm, this, !0), p(z, this, im).call(this).catch(() => void 0));
+		m(nm, this) || !sm.call(p(R, this)) || p(R, this, cm).call(this) || (h(nm, this, !0), p(R, this, am).call(this).catch(() => void 0));
 	}
 	async renew() {
-		let e = p(z, this, sm).call(this);
-		e && Date.now() >= e.since + gp && await p(z, this, im).call(this, void 0, e.token);
+		let e = p(R, this, cm).call(this);
+		e && Date.now() >= e.since + _p && await p(R, this, am).call(this, void 0, e.token);
 	}
 	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...m(R, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await p(z, this, rm).call(this, t, e).catch((e) => e.status === 401 || g(e));
+		let n = [...t && this.exists ? ["pass"] : [], ...m(L, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await p(R, this, im).call(this, t, e).catch((e) => e.status === 401 || g(e));
 	}
 };
-async function rm(e, t) {
-	let n = async (t, n) => {
-		if (e === "pass" && this.exists) return this.request(t, n);
-		let { token: r } = p(z, this, sm).call(this, e) ?? g(new E("failed", "another tab has moved the guest", 0));
-		return p(z, this, am).call(this, e, r, t, n);
-	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
+async function im(e, t) {
+	let n = () => e === "pass" && this.exists, r = async (t, r) => {
+		if (n()) return this.request(t, r);
+		let { token: i } = p(R, this, cm).call(this, e) ?? g(new E("failed", "another tab has moved the guest", 0));
+		return p(R, this, om).call(this, e, i, t, r);
+	}, i, a = (e) => r("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
-		...r && { cursor: r }
+		...i && { cursor: i }
 	})}`);
 	for (;;) {
-		let { likes: a, cursor: o, stale: s } = await i(p(z, this, sm).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : g(e));
-		if (a.length === 0 && s) throw new E("failed", "the guest's likes may be out of date", 0);
-		if (a.length === 0) break;
-		let c = !1;
-		for (let { id: e, ticket: r } of a) {
-			let i = () => n("DELETE", da(e));
-			await t(e, r, i) ? await i() : c = !0;
+		let { likes: o, cursor: s, stale: c } = await a(p(R, this, cm).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? a() : g(e));
+		if (o.length === 0 && c) throw new E("failed", "the guest's likes may be out of date", 0);
+		if (o.length === 0) break;
+		let l = !1;
+		for (let { id: i } of o) {
+			let a = async () => (n() || p(R, this, cm).call(this, e)) && r("DELETE", da(i));
+			await t(i, a) ? await a() : l = !0;
 		}
-		if (c && !o) return;
-		c && (r = o);
+		if (l && !s) return;
+		l && (i = s);
 	}
-	r || (await n("DELETE", ""), m(R, this).set(e), e === "pass" && m(R, this).set("secret"));
+	i || (await r("DELETE", ""), m(L, this).set(e), e === "pass" && m(L, this).set("secret"));
 }
-async function im(e, t, n = "") {
-	let [r, i] = [om.call(p(z, this)), p(z, this, sm).call(this)], a = await m(_p, this).send("POST", `/guests${n}`, t, r ? {
+async function am(e, t, n = "") {
+	let [r, i] = [sm.call(p(R, this)), p(R, this, cm).call(this)], a = await m(em, this).send("POST", `/guests${n}`, t, r ? {
 		secret: r,
 		like: e
-	} : void 0), [o, s] = [p(z, this, sm).call(this), pp(a.token)];
+	} : void 0), [o, s] = [p(R, this, cm).call(this), mp(a.token)];
 	if (o && o.token !== i?.token && !a.receipt) return { token: o.token };
-	let c = o && pp(o.token) === s;
-	return (!o || c || m(R, this).set(`former ${pp(o.token)}`, o)) && (m(R, this).set("pass", {
+	let c = o && mp(o.token) === s;
+	return (!o || c || m(L, this).set(`former ${mp(o.token)}`, o)) && (m(L, this).set("pass", {
 		...c && o,
 		...a,
 		since: Date.now()
-	}), m(R, this).set(`former ${s}`)), a;
+	}), m(L, this).set(`former ${s}`)), a;
 }
-async function am(e, t, n, r) {
-	let i = await m(_p, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(z, this, sm).call(this, e), i];
-	return o && a && pp(a.token) === pp(t) && m(R, this).set(e, {
+async function om(e, t, n, r) {
+	let i = await m(em, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(R, this, cm).call(this, e), i];
+	return o && a && mp(a.token) === mp(t) && m(L, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
-function om() {
-	return m(R, this).get("secret");
+function sm() {
+	return m(L, this).get("secret");
 }
-function sm(e = "pass") {
-	return m(R, this).get(e);
+function cm(e = "pass") {
+	return m(L, this).get(e);
+}
+// client/src/move.ts
+var lm = 5e3, um = 6e5, dm = /* @__PURE__ */ new WeakMap(), fm = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakMap(), _m = /* @__PURE__ */ new WeakMap(), eh = /* @__PURE__ */ new WeakMap(), th = /* @__PURE__ */ new WeakMap(), nh = /* @__PURE__ */ new WeakMap(), rh = /* @__PURE__ */ new WeakMap(), ih = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ah = class {
+	constructor(e, t, n) {
+		v(this, B), f(this, dm, void 0), f(this, fm, void 0), f(this, pm, void 0), f(this, z, /* @__PURE__ */ new Map()), f(this, mm, /* @__PURE__ */ new Set()), f(this, hm, /* @__PURE__ */ new Map()), f(this, gm, /* @__PURE__ */ new Set()), f(this, _m, !1), f(this, eh, void 0), f(this, th, "idle"), f(this, nh, lm), f(this, rh, void 0), f(this, ih, (e) => {
+			(e === void 0 ? oh.call(p(B, this)).length > 0 : m(z, this).has(e) && p(B, this, sh).call(this, e)) && p(B, this, uh).call(this);
+		}), h(dm, this, e), h(fm, this, t), h(pm, this, n), t.supplied.add(m(ih, this)), p(B, this, uh).call(this);
+	}
+	keeps(e) {
+		return m(z, this).has(e) && !m(mm, this).has(e);
+	}
+	unlike(e) {
+		let t = e === void 0 ? [...m(z, this).keys()] : [e];
+		for (let e of t) m(mm, this).add(e);
+		return t.some((e) => m(z, this).has(e)) ? p(B, this, gh).call(this, t) : void 0;
+	}
+	refresh() {
+		m(z, this).size > 0 && p(B, this, uh).call(this);
+	}
+	end() {
+		h(th, this, "ended"), m(fm, this).supplied.delete(m(ih, this)), clearTimeout(m(rh, this));
+	}
+};
+function oh() {
+	return [...m(z, this).keys()].filter((e) => m(fm, this).renewal && !m(hm, this).has(e) && !p(B, this, ch).call(this, e));
+}
+function sh(e) {
+	return [m(hm, this).get(e), m(fm, this).of(e, "like")].find((e) => e && !m(gm, this).has(e));
+}
+function ch(e) {
+	return m(mm, this).has(e) || !!p(B, this, sh).call(this, e);
+}
+function lh() {
+	if (m(th, this) === "ended") throw m(dm, this).gone();
+}
+async function uh() {
+	if (m(th, this) === "running" && h(th, this, "outdated"), m(th, this) !== "idle") return;
+	h(th, this, "running"), clearTimeout(m(rh, this));
+	let e = await p(B, this, fh).call(this).catch((e) => e);
+	p(B, this, dh).call(this, e || void 0);
+}
+function dh(e) {
+	if (m(th, this) === "ended") return;
+	let t = m(th, this) === "outdated";
+	h(th, this, "idle"), e?.retryAfter === void 0 ? (e && m(pm, this).passed(), t && p(B, this, uh).call(this)) : (h(rh, this, setTimeout(() => void p(B, this, uh).call(this), Math.max(e.retryAfter, m(nh, this)))), h(nh, this, Math.min(2 * m(nh, this), um)));
+}
+async function fh() {
+	if (await p(B, this, ph).call(this), m(z, this).size !== 0) {
+		for (let e of await m(pm, this).check([...m(z, this).keys()])) m(mm, this).add(e);
+		if (await p(B, this, mh).call(this), [...m(z, this).keys()].some((e) => p(B, this, ch).call(this, e)) && await p(B, this, ph).call(this), oh.call(p(B, this)).length > 0) throw new E("failed", "the site has given no valid ticket for a guest's like", 0);
+	}
+}
+async function ph() {
+	let e = new Set(m(z, this).keys());
+	await m(dm, this).adoptGuest((t, n) => (e.delete(t), p(B, this, hh).call(this, t, n))), p(B, this, lh).call(this);
+	for (let t of e) p(B, this, eg).call(this, t);
+	m(pm, this).passed();
+}
+async function mh() {
+	await ft(), p(B, this, lh).call(this);
+	let e = oh.call(p(B, this)), t = e.length > 0 ? await m(fm, this).renewal.fetch(e) : void 0;
+	for (let [n, r] of t?.entries() ?? []) {
+		let t = r.find((e) => ha(e, "like"));
+		r.every(ga) && !(t && m(gm, this).has(t)) && m(hm, this).set(e[n], t);
+	}
+}
+async function hh(e, t) {
+	if (m(_m, this) || h(_m, this, await m(dm, this).needsTickets()), m(_m, this) && p(B, this, _h).call(this, e, t), await ft(), p(B, this, lh).call(this), m(_m, this) && m(mm, this).has(e)) return p(B, this, eg).call(this, e), !0;
+	let n = p(B, this, sh).call(this, e);
+	if (m(_m, this) && !n) return !1;
+	let r = !m(_m, this) || Date.now() < _a(n), a = m(pm, this).give({
+		id: e,
+		ticket: n,
+		valid: r,
+		wanted: () => !m(mm, this).has(e),
+		takeBack: t
+	}).catch((e) => e);
+	h(eh, this, a);
+	let o = await a;
+	if (o && i(o)) return h(_m, this, !0), m(gm, this).add(n), m(hm, this).get(e) && m(hm, this).delete(e), p(B, this, hh).call(this, e, t);
+	if (o && o.status !== 404) throw o;
+	return p(B, this, eg).call(this, e), !o;
+}
+async function gh(e) {
+	let t = e.map((e) => m(z, this).get(e));
+	await m(eh, this);
+	for (let e of t) await e?.();
+	p(B, this, lh).call(this), p(B, this, uh).call(this);
+}
+function _h(e, t) {
+	let n = !m(z, this).has(e);
+	m(z, this).set(e, t), n && m(pm, this).changed(e);
+}
+function eg(e) {
+	m(z, this).delete(e) && m(pm, this).changed(e);
 }
 // client/src/pairs.ts
-var cm = 36e5, lm = /* @__PURE__ */ new WeakMap(), um = /* @__PURE__ */ new WeakMap(), dm = class {
+var tg = 36e5, ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = class {
 	constructor(e) {
-		T(this, "receipt", void 0), f(this, lm, void 0), f(this, um, /* @__PURE__ */ new Map()), h(lm, this, e);
+		T(this, "receipt", void 0), f(this, ng, void 0), f(this, rg, /* @__PURE__ */ new Map()), h(ng, this, e);
 	}
 	forget() {
-		this.receipt = void 0, m(um, this).clear();
+		this.receipt = void 0, m(rg, this).clear();
 	}
 	abandoned(e, t) {
-		return t - (m(um, this).get(e) ?? t) >= cm;
+		return t - (m(rg, this).get(e) ?? t) >= tg;
 	}
 	async write(e, t, n) {
-		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(lm, this).request(e, t ? da(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
+		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(ng, this).request(e, t ? da(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
 		if (typeof i != "string") throw new E("failed", "the answer of the API has no receipt");
 		return this.keep(i);
 	}
 	keep(e) {
-		return m(um, this).set(e, Date.now()), this.receipt = e;
+		return m(rg, this).set(e, Date.now()), this.receipt = e;
 	}
 	async check(e, t) {
 		let { liked: n, stale: r } = await this.get(dt(e), t);
@@ -1543,165 +1644,171 @@ var cm = 36e5, lm = /* @__PURE__ */ new WeakMap(), um = /* @__PURE__ */ new Weak
 		};
 	}
 	async get(e, t) {
-		if (!t) return m(lm, this).request("GET", `/likes?${e}`);
+		if (!t) return m(ng, this).request("GET", `/likes?${e}`);
 		let n = Date.now();
 		try {
-			let n = await m(lm, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return m(um, this).delete(t), n;
+			let n = await m(ng, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return m(rg, this).delete(t), n;
 		} catch (r) {
 			let { status: i, message: a } = r;
 			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (m(um, this).get(t) ?? -1e400) < cm) throw new E("failed", a, 0, i);
+			if (i === 409 && n - (m(rg, this).get(t) ?? -1e400) < tg) throw new E("failed", a, 0, i);
 			return this.get(e, void 0);
 		}
 	}
 }, 
 // client/src/site.ts
-fm = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakSet(), _m = class {
+ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakSet(), ug = class {
 	constructor(e = "", t) {
-		v(this, gm), T(this, "gateway", void 0), f(this, fm, void 0), f(this, pm, void 0), f(this, mm, void 0), f(this, hm, void 0), this.gateway = ua(e), h(fm, this, t);
+		v(this, lg), T(this, "gateway", void 0), f(this, ag, void 0), f(this, og, void 0), f(this, sg, void 0), f(this, cg, void 0), this.gateway = ua(e), h(ag, this, t);
 	}
 	prepare() {
-		m(fm, this) === void 0 && p(gm, this, eh).call(this).catch(() => void 0);
+		m(ag, this) === void 0 && p(lg, this, dg).call(this).catch(() => void 0);
 	}
 	expire() {
-		h(mm, this, void 0);
+		h(sg, this, void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await p(gm, this, eh).call(this).catch((e) => m(hm, this) ?? g(e))).guests;
-		m(pm, this) ?? h(pm, this, ca(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await m(pm, this).catch(() => p(gm, this, eh).call(this));
-		return !!(m(hm, this) ?? h(hm, this, t)).guests;
+		if (!e) return !!(await p(lg, this, dg).call(this).catch((e) => m(cg, this) ?? g(e))).guests;
+		m(og, this) ?? h(og, this, ca(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await m(og, this).catch(() => p(lg, this, dg).call(this));
+		return !!(m(cg, this) ?? h(cg, this, t)).guests;
+	}
+	async tickets() {
+		return !!(await p(lg, this, dg).call(this).catch((e) => m(cg, this) ?? (e.retryAfter === void 0 ? void 0 : g(e))))?.tickets;
 	}
 	async send(e, t, n, r) {
 		if (e === "GET") return ca(this.gateway + t, { method: e }, n);
 		this.prepare();
-		let i = m(fm, this) ?? (m(hm, this) ?? await p(gm, this, eh).call(this)).api;
+		let i = m(ag, this) ?? (m(cg, this) ?? await p(lg, this, dg).call(this)).api;
 		return ca(ua(i) + t, {
 			method: e,
 			keepalive: !0,
-			...r && { body: pf(r) }
+			...r && { body: mf(r) }
 		}, n).catch(async (e) => {
-			if (m(fm, this) !== void 0) throw e;
+			if (m(ag, this) !== void 0) throw e;
 			this.expire();
-			let t = p(gm, this, eh).call(this).then((e) => e.api !== i, () => !1);
+			let t = p(lg, this, dg).call(this).then((e) => e.api !== i, () => !1);
 			throw e.retryAfter === void 0 && await t ? new E("failed", "the API has moved", 0) : e;
 		});
 	}
 };
-function eh() {
-	return m(mm, this) ?? h(mm, this, ca(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(hm, this, e), (e) => (this.expire(), g(e))));
+function dg() {
+	return m(sg, this) ?? h(sg, this, ca(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(cg, this, e), (e) => (this.expire(), g(e))));
 }
 // client/src/session.ts
-var th = 1e4, nh = /* @__PURE__ */ new WeakMap(), rh = /* @__PURE__ */ new WeakMap(), ih = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), ah = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), oh = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakMap(), ch = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakSet(), fh = class {
+var fg = 1e4, pg = /* @__PURE__ */ new WeakMap(), mg = /* @__PURE__ */ new WeakMap(), hg = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), gg = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), _g = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakSet(), a_ = class {
 	constructor(e, t, n) {
-		v(this, dh), T(this, "gateway", void 0), T(this, "who", void 0), f(this, nh, void 0), f(this, rh, void 0), f(this, ih, void 0), f(this, B, void 0), f(this, ah, void 0), f(this, V, void 0), f(this, oh, void 0), f(this, sh, !1), f(this, ch, !0), f(this, lh, !1), f(this, uh, 0), h(ah, this, new _m(e.gateway, e.api)), this.gateway = m(ah, this).gateway, h(nh, this, e), h(rh, this, t), h(ih, this, n), h(B, this, new nm(m(ah, this)));
+		v(this, i_), T(this, "gateway", void 0), T(this, "who", void 0), f(this, pg, void 0), f(this, mg, void 0), f(this, hg, void 0), f(this, V, void 0), f(this, gg, void 0), f(this, H, void 0), f(this, _g, void 0), f(this, e_, !1), f(this, t_, !0), f(this, n_, !1), f(this, r_, 0), h(gg, this, new ug(e.gateway, e.api)), this.gateway = m(gg, this).gateway, h(pg, this, e), h(mg, this, t), h(hg, this, n), h(V, this, new rm(m(gg, this)));
 	}
 	async insist() {
-		if (h(ch, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (h(t_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		m(ah, this).expire(), h(V, this, void 0), clearTimeout(m(oh, this));
+		m(gg, this).expire(), h(H, this, void 0), clearTimeout(m(_g, this));
 	}
 	reset() {
-		this.expire(), p(dh, this, hh).call(this, void 0);
+		this.expire(), p(i_, this, c_).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = m(V, this) ?? h(V, this, p(dh, this, mh).call(this, p(dh, this, ph).call(this))), t = await e.catch((e) => new E("failed", `no token: ${String(e)}`, 0));
-			if (e === m(V, this) || m(V, this) === void 0 && t instanceof E) {
+			let e = m(H, this) ?? h(H, this, p(i_, this, s_).call(this, p(i_, this, o_).call(this))), t = await e.catch((e) => new E("failed", `no token: ${String(e)}`, 0));
+			if (e === m(H, this) || m(H, this) === void 0 && t instanceof E) {
 				if (t instanceof E) throw this.expire(), t;
-				return p(dh, this, hh).call(this, m(nh, this).name ?? (t === "\0guest" ? "\0guest" : t ? pp(t) : null)), t;
+				return p(i_, this, c_).call(this, m(pg, this).name ?? (t === "\0guest" ? "\0guest" : t ? mp(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = m(uh, this), i = () => {
-			if (this.who === null || r !== m(uh, this)) throw this.gone();
+		let r = m(r_, this), i = () => {
+			if (this.who === null || r !== m(r_, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [m(V, this), this.who === hp];
-			if (i(), s && !m(B, this).exists && e === "GET") return {
+			let a = await this.identify(), [o, s] = [m(H, this), this.who === gp];
+			if (i(), s && !m(V, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			m(ih, this).call(this) && m(ah, this).prepare();
-			let c = `/viewers/${encodeURIComponent(m(nh, this).name ?? "me")}`, l = await (s ? m(B, this).request(e, t, n) : m(ah, this).send(e, c + t, a)).catch((e) => e);
+			m(hg, this).call(this) && m(gg, this).prepare();
+			let c = `/viewers/${encodeURIComponent(m(pg, this).name ?? "me")}`, l = await (s ? m(V, this).request(e, t, n) : m(gg, this).send(e, c + t, a)).catch((e) => e);
 			if (i(), !(l instanceof E)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === m(V, this) && (h(sh, this, !0), this.expire());
+			o === m(H, this) && (h(e_, this, !0), this.expire());
 		}
 	}
 	prepareUnlike() {
-		this.who === "\0guest" && m(B, this).fetchToken();
+		this.who === "\0guest" && m(V, this).fetchToken();
 	}
 	get hadGuest() {
-		return m(B, this).exists;
+		return m(V, this).exists;
+	}
+	needsTickets() {
+		return m(gg, this).tickets();
 	}
 	async adoptGuest(e) {
-		let t = this.who === hp;
-		t && await m(B, this).renew().catch(() => void 0), await m(B, this).move(e, !t);
+		let t = this.who === gp;
+		t && await m(V, this).renew().catch(() => void 0), await m(V, this).move(e, !t);
 	}
 	gone() {
 		if (this.who !== null) return new E("failed", "the viewer has changed");
 		let e = new E("signed-out", "nobody is signed in");
-		if (m(nh, this).token) return e;
-		let t = m(B, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
-		return e.remedy = m(lh, this) ? uc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
+		if (m(pg, this).token) return e;
+		let t = m(V, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
+		return e.remedy = m(n_, this) ? uc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
 	}
 };
-async function ph() {
-	let e = m(sh, this);
-	h(sh, this, !1);
-	let t = await la(() => m(nh, this).token?.(e));
-	if (t || m(nh, this).name !== void 0 || !m(B, this).possible) return t;
-	let { exists: n } = m(B, this);
-	return h(lh, this, !1), await m(ah, this).guests(m(ch, this) && !n).catch((e) => (h(lh, this, lc(e.status)), m(lh, this) && !m(nh, this).token && o("warn", uc(this.gateway)), n || e.status !== 404 && g(e))) ? hp : t;
+async function o_() {
+	let e = m(e_, this);
+	h(e_, this, !1);
+	let t = await la(() => m(pg, this).token?.(e));
+	if (t || m(pg, this).name !== void 0 || !m(V, this).possible) return t;
+	let { exists: n } = m(V, this);
+	return h(n_, this, !1), await m(gg, this).guests(m(t_, this) && !n).catch((e) => (h(n_, this, lc(e.status)), m(n_, this) && !m(pg, this).token && o("warn", uc(this.gateway)), n || e.status !== 404 && g(e))) ? gp : t;
 }
-function mh(e) {
+function s_(e) {
 	let t = () => {
-		if (_?.hidden || !m(ih, this).call(this)) return this.expire();
-		let t = p(dh, this, ph).call(this);
+		if (_?.hidden || !m(hg, this).call(this)) return this.expire();
+		let t = p(i_, this, o_).call(this);
 		t.then(() => {
-			e === m(V, this) && (h(V, this, p(dh, this, mh).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(th));
+			e === m(H, this) && (h(H, this, p(i_, this, s_).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(fg));
 	}, n = (n) => {
-		_ && e === m(V, this) && h(oh, this, setTimeout(t, n));
+		_ && e === m(H, this) && h(_g, this, setTimeout(t, n));
 	};
 	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = dp(e) ?? {};
-		if (typeof n != "number") return mp;
+		let { exp: n, iat: r } = fp(e) ?? {};
+		if (typeof n != "number") return hp;
 		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(mp, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+		return Math.min(hp, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
 	}(e, Date.now())), () => void 0), e;
 }
-function hh(e) {
+function c_(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && h(uh, this, (t = m(uh, this), ++t)), this.who = e, m(rh, this).call(this, n);
+	n && h(r_, this, (t = m(r_, this), ++t)), this.who = e, m(mg, this).call(this, n);
 }
 // client/src/video.ts
-var gh = 36e5, _h = (e) => ({
+var l_ = 36e5, u_ = (e) => ({
 	id: e,
-	choice: new hd(Math.random),
-	count: new df(),
+	choice: new gd(Math.random),
+	count: new ff(),
 	since: Date.now(),
 	followers: /* @__PURE__ */ new Set(),
 	waiters: []
-}), eg = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, tg = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t), ng = (e) => !!_ && !_.hidden && !!e.choice.liked && !e.choice.pending && e.followers.size > 0 && !tg(e);
-function rg(e, t, n) {
+}), d_ = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, f_ = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t), p_ = (e) => !!_ && !_.hidden && !!e.choice.liked && !e.choice.pending && e.followers.size > 0 && !f_(e);
+function m_(e, t, n) {
 	let { choice: r, count: i } = e;
-	tg(e) || i.hold(r.liked);
+	f_(e) || i.hold(r.liked);
 	let a = t.get(e.id);
 	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
 }
-function ig(e, t, n) {
-	e.count.release(), e.since = n, ag(e, t, void 0, n);
+function h_(e, t, n) {
+	e.count.release(), e.since = n, g_(e, t, void 0, n);
 }
-function ag(e, t, n, r) {
+function g_(e, t, n, r) {
 	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
 		who: n,
 		...i,
@@ -1712,14 +1819,14 @@ function ag(e, t, n, r) {
 		until: Math.min(o.until, r + 36e5)
 	}, r));
 }
-function og({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+function __({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	let s = a.get(e);
 	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
 		...s,
 		others: r.total - Number(s.liked)
 	}, o);
 }
-function sg(e, t, n, r, i) {
+function e1(e, t, n, r, i) {
 	let { id: a, choice: o } = e;
 	if (e.watched === JSON.stringify(o.watch)) return;
 	let s = t.get({
@@ -1738,49 +1845,49 @@ function sg(e, t, n, r, i) {
 	}, i), e.watched = JSON.stringify(c);
 }
 // client/src/viewer.ts
-var cg = 20, lg = 200, ug = 6e4, dg = 5e3, fg = 6e5, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), pg = /* @__PURE__ */ new WeakMap(), mg = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), hg = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), gg = /* @__PURE__ */ new WeakMap(), _g = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), i_ = class {
+var t1 = 20, n1 = 200, r1 = 6e4, U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), i1 = /* @__PURE__ */ new WeakMap(), a1 = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), o1 = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), s1 = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakMap(), d1 = /* @__PURE__ */ new WeakMap(), f1 = /* @__PURE__ */ new WeakMap(), p1 = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakSet(), m1 = class {
 	constructor(e = {}) {
-		v(this, K), T(this, "counter", void 0), f(this, H, void 0), f(this, U, void 0), f(this, pg, void 0), f(this, mg, void 0), f(this, W, void 0), f(this, hg, void 0), f(this, G, /* @__PURE__ */ new Map()), f(this, gg, !1), f(this, _g, void 0), f(this, e_, void 0), f(this, t_, 1e400), f(this, n_, void 0), f(this, r_, void 0), h(H, this, new fh(e, (e) => p(K, this, p_).call(this, e), () => m(G, this).size > 0)), h(U, this, new dm(m(H, this))), h(pg, this, !!e.token || e.name !== void 0), h(mg, this, new ap(m(H, this).gateway)), h(W, this, new tp(m(H, this).gateway, Date.now())), h(hg, this, new cp(m(H, this).gateway)), this.counter = e.counter ?? cc(m(H, this).gateway), (m(pg, this) && m(H, this).hadGuest || m(mg, this).all(Date.now()).length !== 0 || m(hg, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			m(pg, this) && p(K, this, m_).call(this, void 0), p(K, this, f_).call(this);
+		v(this, q), T(this, "counter", void 0), f(this, U, void 0), f(this, W, void 0), f(this, i1, void 0), f(this, a1, void 0), f(this, G, void 0), f(this, o1, void 0), f(this, K, /* @__PURE__ */ new Map()), f(this, s1, !1), f(this, c1, void 0), f(this, l1, void 0), f(this, u1, 1e400), f(this, d1, void 0), f(this, f1, void 0), f(this, p1, void 0), h(U, this, new a_(e, (e) => p(q, this, a0).call(this, e), () => m(K, this).size > 0)), h(W, this, new ig(m(U, this))), h(i1, this, !!e.token || e.name !== void 0), h(a1, this, new op(m(U, this).gateway)), h(G, this, new np(m(U, this).gateway, Date.now())), h(o1, this, new lp(m(U, this).gateway)), this.counter = e.counter ?? cc(m(U, this).gateway), (m(i1, this) && m(U, this).hadGuest || m(a1, this).all(Date.now()).length !== 0 || m(o1, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			m(i1, this) && p(q, this, o0).call(this, void 0), p(q, this, i0).call(this);
 		});
 	}
 	like(e) {
-		return p(K, this, o_).call(this, e, !0);
+		return p(q, this, g1).call(this, e, !0);
 	}
 	unlike(e) {
-		return p(K, this, o_).call(this, e, !1);
+		return p(q, this, g1).call(this, e, !1);
 	}
 	toggle(e) {
-		return p(K, this, o_).call(this, e, !m(G, this).get(String(e))?.choice.liked, Date.now() + gh);
+		return p(q, this, g1).call(this, e, !m(K, this).get(String(e))?.choice.liked, Date.now() + l_);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of lt(ot(e, g), lg)) t.push(...(await m(U, this).check(n, a_.call(p(K, this)))).liked);
+		for (let n of lt(ot(e, g), n1)) t.push(...(await m(W, this).check(n, h1.call(p(q, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return m(U, this).get(`${new URLSearchParams({
+		return m(W, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, a_.call(p(K, this)));
+		})}`, h1.call(p(q, this)));
 	}
 	async erase() {
-		let { who: e } = m(H, this);
-		for (let e of m(G, this).values()) e.choice.letGo(), p(K, this, q).call(this, e);
-		if (await Promise.all([...m(G, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== m(H, this).who) throw m(H, this).gone();
+		let { who: e } = m(U, this);
+		for (let e of m(K, this).values()) e.choice.letGo(), p(q, this, J).call(this, e);
+		if (await Promise.all([...m(K, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), await m(f1, this)?.unlike(), e !== void 0 && e !== m(U, this).who) throw m(U, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await m(U, this).write("DELETE")
+			receipt: await m(W, this).write("DELETE")
 		};
-		m(W, this).prune(Date.now());
-		for (let e of m(W, this).ids()) p(K, this, s_).call(this, e);
-		p(K, this, h_).call(this), p(K, this, e1).call(this, void 0, t), p(K, this, t1).call(this, void 0, t);
+		m(G, this).prune(Date.now());
+		for (let e of m(G, this).ids()) p(q, this, _1).call(this, e);
+		p(q, this, s0).call(this), p(q, this, u0).call(this, void 0, t), p(q, this, d0).call(this, void 0, t);
 	}
 	reset() {
-		m(H, this).reset(), p(K, this, f_).call(this);
+		m(U, this).reset(), p(q, this, i0).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {}, ticket: a } = {}) {
 		let [o] = ot([e], (e) => t({
@@ -1793,14 +1900,14 @@ var cg = 20, lg = 200, ug = 6e4, dg = 5e3, fg = 6e5, H = /* @__PURE__ */ new Wea
 		}));
 		if (o === void 0) return () => void 0;
 		this.counter.tickets.offer(o, a);
-		let [s, c] = [p(K, this, s_).call(this, o), {
+		let [s, c] = [p(q, this, _1).call(this, o), {
 			changed: t,
 			counts: n,
 			live: r
 		}], l = (e) => {
-			Object.assign(s, e), p(K, this, q).call(this, s);
+			Object.assign(s, e), p(q, this, J).call(this, s);
 		};
-		s.followers.add(c), m(pg, this) && m(H, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
+		s.followers.add(c), m(i1, this) && m(U, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1811,168 +1918,175 @@ var cg = 20, lg = 200, ug = 6e4, dg = 5e3, fg = 6e5, H = /* @__PURE__ */ new Wea
 				countError: void 0
 			});
 		}, (e) => l({ countError: e }), { live: r });
-		return p(K, this, q).call(this, s), () => {
-			ee(), s.followers.delete(c), p(K, this, r1).call(this, Date.now() + cg);
+		return p(q, this, J).call(this, s), () => {
+			ee(), s.followers.delete(c), p(q, this, p0).call(this, Date.now() + t1);
 		};
 	}
 };
-function a_() {
-	return m(U, this).receipt ?? m(W, this).receipt(Date.now());
+function h1() {
+	return m(W, this).receipt ?? m(G, this).receipt(Date.now());
 }
-async function o_(e, t, n) {
+async function g1(e, t, n) {
 	let r = ot([e], g)[0];
-	m(H, this).who === null && await m(H, this).insist();
-	let { choice: i, count: a, waiters: o } = p(K, this, s_).call(this, r);
-	i.unsent && !t && m(H, this).prepareUnlike(), this.counter.tickets.retry(r, "like"), a.hold(i.liked), i.press(t, Date.now(), n);
+	m(U, this).who === null && await m(U, this).insist();
+	let { choice: i, count: a, waiters: o } = p(q, this, _1).call(this, r);
+	i.unsent && !t && m(U, this).prepareUnlike(), this.counter.tickets.retry(r, "like"), a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	p(K, this, a1).call(this);
+	p(q, this, h0).call(this);
 	let c = await s;
 	return typeof c == "boolean" ? c : g(c);
 }
-function s_(e) {
-	_ && !m(gg, this) && p(K, this, l_).call(this, _);
-	let t = m(G, this).get(e);
+function _1(e) {
+	_ && !m(s1, this) && p(q, this, t0).call(this, _);
+	let t = m(K, this).get(e);
 	if (t) return t;
-	let [n, { tickets: r }] = [_h(e), this.counter];
+	let [n, { tickets: r }] = [u_(e), this.counter];
 	return n.dropTickets = r.keep(e, () => {
-		(!r.lackOf(e, "like") || r.denies(e, "like")) && n.choice.hurry(), p(K, this, q).call(this, n);
-	}), m(G, this).set(e, n), p(K, this, c_).call(this, n), n;
+		(!r.lackOf(e, "like") || r.denies(e, "like")) && n.choice.hurry(), p(q, this, J).call(this, n);
+	}), m(K, this).set(e, n), p(q, this, e0).call(this, n), n;
 }
-function c_(e) {
-	let { who: t } = m(H, this), n = t === void 0 && !m(pg, this) && m(W, this).get(e.id)?.who === "\0guest";
+function e0(e) {
+	let { who: t } = m(U, this), n = t === void 0 && !m(i1, this) && m(G, this).get(e.id)?.who === "\0guest";
 	{
-		let r = m(W, this), i = n ? hp : t, { choice: a, count: o, presumed: s } = e;
+		let r = m(G, this), i = n ? gp : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
-	let r = t && m(hg, this).get({
+	let r = t && m(o1, this).get({
 		who: t,
 		id: e.id
 	}, Date.now());
 	r && e.choice.join(r);
 }
-function l_(e) {
-	h(gg, this, !0);
+function t0(e) {
+	h(s1, this, !0);
 	let t = () => c(() => {
-		h(_g, this, new BroadcastChannel(`like-button ${m(H, this).gateway}`)), m(_g, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === m(H, this).who) return n && p(K, this, t1).call(this, t, n);
-			n || p(K, this, f_).call(this);
+		h(c1, this, new BroadcastChannel(`like-button ${m(U, this).gateway}`)), m(c1, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === m(U, this).who && n?.click?.liked === !1 && m(f1, this)?.unlike(t)?.catch(() => void 0), e === m(U, this).who) return n && p(q, this, d0).call(this, t, n);
+			n || p(q, this, i0).call(this);
 		};
 	}), n = () => {
-		for (let { choice: e, count: t } of m(G, this).values()) t.mark(e.liked);
-		if (e.hidden) return p(K, this, u_).call(this, !0);
-		m(H, this).expire();
-		for (let e of m(G, this).values()) e.choice.hurry(), p(K, this, c_).call(this, e);
-		p(K, this, t1).call(this, void 0, {});
+		for (let { choice: e, count: t } of m(K, this).values()) t.mark(e.liked);
+		if (e.hidden) return p(q, this, n0).call(this, !0);
+		m(U, this).expire();
+		for (let e of m(K, this).values()) e.choice.hurry(), p(q, this, e0).call(this, e);
+		p(q, this, d0).call(this, void 0, {});
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		p(K, this, u_).call(this), m(_g, this)?.close(), h(_g, this, void 0), p(K, this, i1).call(this);
-		for (let e of m(G, this).values()) og(e, m(W, this), Date.now());
-		for (let { unsent: e } of m(G, this).values()) e && !e.who && m(mg, this).put({
+		p(q, this, n0).call(this), m(c1, this)?.close(), h(c1, this, void 0), p(q, this, m0).call(this);
+		for (let e of m(K, this).values()) __(e, m(G, this), Date.now());
+		for (let { unsent: e } of m(K, this).values()) e && !e.who && m(a1, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (m(_g, this) || t(), n(), p(K, this, d_).call(this));
+		e && (m(c1, this) || t(), n(), p(q, this, r0).call(this));
 	});
 }
-function u_(e = !1) {
-	let { who: t } = m(H, this);
+function n0(e = !1) {
+	let { who: t } = m(U, this);
 	if (t) {
-		m(r_, this)?.call(this);
-		for (let [n, r] of m(G, this)) {
+		m(p1, this)?.call(this);
+		for (let [n, r] of m(K, this)) {
 			if (!r.choice.pending) continue;
 			let i = r.choice.leave(Date.now(), e);
-			i && p(K, this, o1).call(this, n, i).catch(() => void 0), sg(r, m(hg, this), t, this.counter.tickets.of(n, "like"), Date.now());
-			for (let e of r.choice.watch.lost) p(K, this, e1).call(this, n, { lost: e });
+			i && p(q, this, g0).call(this, n, i).catch(() => void 0), e1(r, m(o1, this), t, this.counter.tickets.of(n, "like"), Date.now());
+			for (let e of r.choice.watch.lost) p(q, this, u0).call(this, n, { lost: e });
 		}
 	}
 }
-function d_() {
-	for (let e of m(G, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(K, this, c_).call(this, e), p(K, this, q).call(this, e);
-	let { who: e } = m(H, this);
-	e && p(K, this, m_).call(this, e), p(K, this, h_).call(this), m(H, this).identify().then(() => m(pg, this) && m(H, this).who && p(K, this, m_).call(this, void 0), () => void 0);
+function r0() {
+	for (let e of m(K, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(q, this, e0).call(this, e), p(q, this, J).call(this, e);
+	let { who: e } = m(U, this);
+	e && p(q, this, o0).call(this, e), p(q, this, s0).call(this), m(f1, this)?.refresh(), m(U, this).identify().then(() => m(i1, this) && m(U, this).who && p(q, this, o0).call(this, void 0), () => void 0);
 }
-function f_() {
-	m(H, this).expire(), m(H, this).identify().catch(() => void 0);
+function i0() {
+	m(U, this).expire(), m(U, this).identify().catch(() => void 0);
 }
-function p_(e) {
-	let { who: t } = m(H, this);
-	if (t !== void 0 && p(K, this, e1).call(this), e) {
-		m(U, this).forget(), this.counter.tickets.askAgain();
-		for (let e of m(G, this).values()) {
-			for (let t of e.waiters.splice(0)) t(m(H, this).gone());
+function a0(e) {
+	let { who: t } = m(U, this);
+	if (m(f1, this)?.end(), h(f1, this, void 0), t !== void 0 && p(q, this, u0).call(this), e) {
+		m(W, this).forget(), this.counter.tickets.askAgain();
+		for (let e of m(K, this).values()) {
+			for (let t of e.waiters.splice(0)) t(m(U, this).gone());
 			let { liked: t, pending: n } = e.choice;
-			e.choice = new hd(Math.random), !m(pg, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new df(), tg(e) || e.count.mark(void 0);
+			e.choice = new gd(Math.random), !m(i1, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new ff(), f_(e) || e.count.mark(void 0);
 		}
 	}
-	for (let e of m(G, this).values()) p(K, this, c_).call(this, e), p(K, this, q).call(this, e);
-	t && (m(pg, this) && p(K, this, m_).call(this, void 0), p(K, this, m_).call(this, t), p(K, this, h_).call(this), t !== "\0guest" && m(hg, this).forget(hp), p(K, this, g_).call(this, t));
+	for (let e of m(K, this).values()) p(q, this, e0).call(this, e), p(q, this, J).call(this, e);
+	t && (m(i1, this) && p(q, this, o0).call(this, void 0), p(q, this, o0).call(this, t), p(q, this, s0).call(this), t !== "\0guest" && m(o1, this).forget(gp), h(f1, this, p(q, this, c0).call(this, t)));
 }
-function m_(e) {
+function o0(e) {
 	let t = Date.now();
-	for (let n of m(mg, this).all(t).filter(({ who: t }) => t === e)) {
+	for (let n of m(a1, this).all(t).filter(({ who: t }) => t === e)) {
 		this.counter.tickets.offer(n.id, n.ticket);
-		let e = p(K, this, s_).call(this, n.id);
-		n.who !== m(H, this).who && m(mg, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(H, this).who), p(K, this, q).call(this, e);
+		let e = p(q, this, _1).call(this, n.id);
+		n.who !== m(U, this).who && m(a1, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(U, this).who), p(q, this, J).call(this, e);
 	}
 }
-function h_() {
-	for (let { who: e, id: t, ticket: n } of m(hg, this).contested(Date.now())) e === m(H, this).who && (this.counter.tickets.offer(t, n), p(K, this, q).call(this, p(K, this, s_).call(this, t)));
+function s0() {
+	for (let { who: e, id: t, ticket: n } of m(o1, this).contested(Date.now())) e === m(U, this).who && (this.counter.tickets.offer(t, n), p(q, this, J).call(this, p(q, this, _1).call(this, t)));
 }
-async function g_(e, t = dg) {
-	let n = await m(H, this).adoptGuest(async (t, n, r) => {
-		if (await ft(), e !== m(H, this).who) throw m(H, this).gone();
-		let i = e !== "\0guest" && n || this.counter.tickets.of(t, "like"), a = Date.now();
-		_ && !m(gg, this) && p(K, this, l_).call(this, _), h(r_, this, () => {
-			h(r_, this, void 0), e === m(H, this).who && m(mg, this).put({
-				who: e,
-				id: t,
-				click: {
-					liked: !0,
-					at: a,
-					until: Date.now() + 36e5
-				},
-				ticket: i
-			}) && (r().catch(() => void 0), p(K, this, m_).call(this, e));
-		});
-		let o = await p(K, this, __).call(this, t, i).catch((e) => e);
-		return (typeof o == "boolean" || o.kind === "refused" || o.status === 429) && h(r_, this, void 0), typeof o == "boolean" ? o : g(o);
-	}).catch((e) => e);
-	e === m(H, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(K, this, m_).call(this, hp) : setTimeout(() => void p(K, this, g_).call(this, e, Math.min(2 * t, fg)), Math.max(n.retryAfter, t)));
+function c0(e) {
+	return new ah(m(U, this), this.counter.tickets, {
+		give: (t) => p(q, this, l0).call(this, e, t),
+		check: (e) => this.check(e),
+		changed: (e) => p(q, this, d0).call(this, e, {}),
+		passed: () => e !== "\0guest" && p(q, this, o0).call(this, "\0guest")
+	});
 }
-async function __(e, t) {
-	let n = await m(U, this).write("PUT", e, t).catch((e) => e.status === 404 || i(e) ? void 0 : g(e));
-	if (!n) return !1;
-	p(K, this, e1).call(this, e, { receipt: n }), p(K, this, t1).call(this, e, { receipt: n });
-	let { liked: r } = await m(U, this).check([e], n);
-	return r.includes(e) || g(new E("refused", "the viewer may be at a limit", fg));
+async function l0(e, { id: t, ticket: n, valid: r, wanted: i, takeBack: a }) {
+	let o = Date.now();
+	_ && !m(s1, this) && p(q, this, t0).call(this, _);
+	let s = () => {
+		h(p1, this, void 0), e === m(U, this).who && i() && m(a1, this).put({
+			who: e,
+			id: t,
+			click: {
+				liked: !0,
+				at: o,
+				until: Date.now() + 36e5
+			},
+			ticket: n
+		}) && (a().catch(() => void 0), p(q, this, o0).call(this, e));
+	};
+	h(p1, this, r ? s : void 0);
+	try {
+		let e = await m(W, this).write("PUT", t, n);
+		r || h(p1, this, s), p(q, this, u0).call(this, t, { receipt: e }), p(q, this, d0).call(this, t, { receipt: e });
+		let { liked: i } = await m(W, this).check([t], e);
+		if (!i.includes(t)) throw new E("refused", "the viewer may be at a limit", um);
+		h(p1, this, void 0);
+	} catch (e) {
+		let { kind: t, status: n } = e;
+		throw (t === "refused" || t === "ticket" || n === 404 || n === 429) && h(p1, this, void 0), e;
+	}
 }
-function e1(e, t) {
-	m(_g, this)?.postMessage({
-		who: m(H, this).who,
+function u0(e, t) {
+	m(c1, this)?.postMessage({
+		who: m(U, this).who,
 		id: e,
 		news: t
 	});
 }
-function t1(e, t) {
-	t.receipt && m(U, this).keep(t.receipt);
-	for (let [n, r] of m(G, this)) {
+function d0(e, t) {
+	t.receipt && m(W, this).keep(t.receipt);
+	for (let [n, r] of m(K, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? rg(r, m(W, this), m(H, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(K, this, q).call(this, r);
+		i && t.click ? m_(r, m(G, this), m(U, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(q, this, J).call(this, r);
 	}
 }
-function q(e) {
+function J(e) {
 	let [{ choice: t, count: n }, { who: r }, a] = [
 		e,
-		m(H, this),
+		m(U, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, a), ag(e, m(W, this), r, a);
+	n.update(e.likes?.total, t.pending, a), g_(e, m(G, this), r, a);
 	let { tickets: o } = this.counter;
-	r && sg(e, m(hg, this), r, o.of(e.id, "like"), a), function(e, t, n, r) {
+	r && e1(e, m(o1, this), r, o.of(e.id, "like"), a), function(e, t, n, r) {
 		let i = e.choice.unsent;
 		(i !== e.unsent?.click || i && (n !== e.unsent?.who || r !== e.unsent?.ticket)) && (e.unsent && t.remove(e.unsent), e.unsent = i && {
 			who: n,
@@ -1980,7 +2094,7 @@ function q(e) {
 			click: i,
 			ticket: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, m(mg, this), m(pg, this) ? r ?? void 0 : hp, o.of(e.id, "like")), p(K, this, r1).call(this, Math.max(a + cg, Math.min(t.due, t.slowAt, eg(e)))), ng(e) && (m(n_, this) ?? h(n_, this, setTimeout(() => p(K, this, n1).call(this), ug))), function(e, t, n) {
+	}(e, m(a1, this), m(i1, this) ? r ?? void 0 : gp, o.of(e.id, "like")), p(q, this, p0).call(this, Math.max(a + t1, Math.min(t.due, t.slowAt, d_(e)))), p_(e) && (m(d1, this) ?? h(d1, this, setTimeout(() => p(q, this, f0).call(this), r1))), function(e, t, n) {
 		let { choice: r, count: a, likes: o, countError: s, followers: c, presumed: l } = e, { liked: ee, pending: te, delayed: u, clickError: ne, readError: re } = r;
 		if (!te) for (let t of e.waiters.splice(0)) t(ne ?? !!ee);
 		let d = a.shown(l && !te ? l.liked : ee), ie = n ?? [
@@ -1999,106 +2113,107 @@ function q(e) {
 		for (let e of [...c]) Object.entries(ae).every(([t, n]) => e.last?.[t] === n) || (e.last = ae, queueMicrotask(() => c.has(e) && e.changed(ae)));
 	}(e, r === null, o.errorOf(e.id, "like", "see"));
 }
-function n1() {
-	h(n_, this, void 0);
-	for (let e of [...m(G, this).values()].filter(ng)) e.count.mark(!0), e.choice.hear({}), p(K, this, q).call(this, e);
+function f0() {
+	h(d1, this, void 0);
+	for (let e of [...m(K, this).values()].filter(p_)) e.count.mark(!0), e.choice.hear({}), p(q, this, J).call(this, e);
 }
-function r1(e) {
-	e >= m(t_, this) || (p(K, this, i1).call(this), h(t_, this, e), h(e_, this, setTimeout(() => p(K, this, a1).call(this), e - Date.now())));
+function p0(e) {
+	e >= m(u1, this) || (p(q, this, m0).call(this), h(u1, this, e), h(l1, this, setTimeout(() => p(q, this, h0).call(this), e - Date.now())));
 }
-function i1() {
-	clearTimeout(m(e_, this)), h(t_, this, 1e400);
+function m0() {
+	clearTimeout(m(l1, this)), h(u1, this, 1e400);
 }
-function a1() {
-	p(K, this, i1).call(this);
+function h0() {
+	p(q, this, m0).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
-	for (let [n, r] of m(G, this)) {
+	for (let [n, r] of m(K, this)) {
 		let { choice: i, followers: a } = r;
 		if (a.size === 0 && !i.busy(e)) {
-			r.dropTickets(), m(G, this).delete(n);
+			r.dropTickets(), m(K, this).delete(n);
 			continue;
 		}
-		e >= eg(r) && p(K, this, s1).call(this, r);
+		e >= d_(r) && p(q, this, _0).call(this, r);
 		let s = i.next(e);
-		s && "write" in s ? p(K, this, o1).call(this, n, s.write).catch((e) => e).then((e) => {
+		s && "write" in s ? p(q, this, g0).call(this, n, s.write).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && p(K, this, e1).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(K, this, q).call(this, r);
-		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(K, this, q).call(this, r);
+			t && p(q, this, u0).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(q, this, J).call(this, r);
+		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(q, this, J).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of lt([...n.keys()], lg)) p(K, this, c1).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of lt([...n.keys()], n1)) p(q, this, ev).call(this, t, n, e);
 }
-async function o1(e, { liked: t, until: n }) {
-	if (!t) return m(U, this).write("DELETE", e);
-	let { tickets: r } = this.counter;
-	return r.spend(e, "like", (t) => m(U, this).write("PUT", e, t), !!(n ?? r.renewal));
+async function g0(e, { liked: t, until: n }) {
+	let r = !t && m(f1, this)?.unlike(e);
+	if (r && await r, !t) return m(W, this).write("DELETE", e);
+	let { tickets: i } = this.counter;
+	return i.spend(e, "like", (t) => m(W, this).write("PUT", e, t), !!(n ?? i.renewal));
 }
-async function s1(e) {
+async function _0(e) {
 	let { id: t, choice: n, count: r } = e;
-	if (tg(e) && r.agrees(n.liked)) return ig(e, m(W, this), Date.now());
+	if (f_(e) && r.agrees(n.liked)) return h_(e, m(G, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [m(U, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(U, this).receipt;
-	o && s && ig(e, m(W, this), Date.now()), p(K, this, q).call(this, e);
+	let [{ receipt: i }, { liked: a }] = [m(W, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(W, this).receipt;
+	o && s && h_(e, m(G, this), Date.now()), p(q, this, J).call(this, e);
 }
-async function c1(e, t, n) {
-	let r = Date.now(), i = await m(U, this).check(e, n).catch((e) => e), a = !!n && m(U, this).abandoned(n, r);
+async function ev(e, t, n) {
+	let r = Date.now(), i = await m(W, this).check(e, n).catch((e) => e), a = !!n && m(W, this).abandoned(n, r);
 	for (let n of e) {
 		let e = i instanceof E ? i : {
-			liked: i.liked.includes(n),
+			liked: i.liked.includes(n) || !!m(f1, this)?.keeps(n),
 			stale: i.stale,
 			abandoned: a
-		}, o = m(G, this).get(n);
+		}, o = m(K, this).get(n);
 		if (!o) continue;
 		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(K, this, q).call(this, o), c.held?.others === void 0 && eg(o) < 1e400 && this.counter.refresh?.(n);
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(q, this, J).call(this, o), c.held?.others === void 0 && d_(o) < 1e400 && this.counter.refresh?.(n);
 	}
 }
 // client/src/default-viewers.ts
-var l1 = globalThis, u1 = l1[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
-function d1(e) {
-	let t = ua(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = u1.get(t) ?? new i_({ gateway: t });
-	return u1.set(t, n), n;
+var tv = globalThis, nv = tv[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function rv(e) {
+	let t = ua(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = nv.get(t) ?? new m1({ gateway: t });
+	return nv.set(t, n), n;
 }
 // client/src/message.ts
-var f1 = "[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}", p1 = 1e4, m1 = 4, h1 = /* @__PURE__ */ new WeakMap(), g1 = /* @__PURE__ */ new WeakMap(), _1 = /* @__PURE__ */ new WeakMap(), e0 = /* @__PURE__ */ new WeakMap(), t0 = /* @__PURE__ */ new WeakSet(), n0 = class {
+var iv = "[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}", av = 1e4, ov = 4, sv = /* @__PURE__ */ new WeakMap(), cv = /* @__PURE__ */ new WeakMap(), lv = /* @__PURE__ */ new WeakMap(), uv = /* @__PURE__ */ new WeakMap(), dv = /* @__PURE__ */ new WeakSet(), fv = class {
 	constructor(e) {
-		v(this, t0), T(this, "region", u("div", "status")), f(this, h1, u("span", "message")), f(this, g1, void 0), f(this, _1, void 0), f(this, e0, 0), h(g1, this, e), this.region.setAttribute("role", "status"), this.region.append(m(h1, this));
+		v(this, dv), T(this, "region", u("div", "status")), f(this, sv, u("span", "message")), f(this, cv, void 0), f(this, lv, void 0), f(this, uv, 0), h(cv, this, e), this.region.setAttribute("role", "status"), this.region.append(m(sv, this));
 	}
 	say(e) {
-		if (clearTimeout(m(_1, this)), m(e0, this) && cancelAnimationFrame(m(e0, this)), m(h1, this).textContent = "", !e) return m(h1, this).removeAttribute("popover");
-		h(_1, this, setTimeout(() => this.say(""), p1)), "showPopover" in m(h1, this) && getComputedStyle(m(h1, this)).position === "fixed" && p(t0, this, r0).call(this), m(h1, this).textContent = e;
+		if (clearTimeout(m(lv, this)), m(uv, this) && cancelAnimationFrame(m(uv, this)), m(sv, this).textContent = "", !e) return m(sv, this).removeAttribute("popover");
+		h(lv, this, setTimeout(() => this.say(""), av)), "showPopover" in m(sv, this) && getComputedStyle(m(sv, this)).position === "fixed" && p(dv, this, pv).call(this), m(sv, this).textContent = e;
 	}
 };
-function r0() {
-	let e = m(h1, this);
-	if (h(e0, this, requestAnimationFrame(() => p(t0, this, r0).call(this))), !e.isConnected) return;
+function pv() {
+	let e = m(sv, this);
+	if (h(uv, this, requestAnimationFrame(() => p(dv, this, pv).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = m(g1, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - m1);
-	e.style.setProperty("--x", `${Math.max(m1, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = m(cv, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - ov);
+	e.style.setProperty("--x", `${Math.max(ov, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var i0 = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}" + f1 + "@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", a0 = {
+var mv = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}" + iv + "@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", hv = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like.",
 	ticket: "Reload the page to like."
-}, o0 = /* @__PURE__ */ new Set(), s0, c0 = /* @__PURE__ */ new WeakMap(), l0 = /* @__PURE__ */ new WeakMap(), u0 = /* @__PURE__ */ new WeakMap(), d0 = /* @__PURE__ */ new WeakMap(), f0 = /* @__PURE__ */ new WeakMap(), p0 = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), m0 = /* @__PURE__ */ new WeakMap(), h0 = /* @__PURE__ */ new WeakMap(), g0 = /* @__PURE__ */ new WeakMap(), _0 = /* @__PURE__ */ new WeakMap(), ev = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakSet(), tv = class extends fc {
+}, gv = /* @__PURE__ */ new Set(), _v, ey = /* @__PURE__ */ new WeakMap(), ty = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakMap(), sy = /* @__PURE__ */ new WeakMap(), cy = /* @__PURE__ */ new WeakMap(), ly = /* @__PURE__ */ new WeakMap(), uy = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), dy = class extends fc {
 	constructor(...e) {
-		super(...e), v(this, Y), f(this, c0, void 0), f(this, l0, void 0), f(this, u0, {}), f(this, d0, {}), f(this, f0, !1), f(this, p0, {}), f(this, J, {}), f(this, m0, !1), f(this, h0, !1), f(this, g0, void 0), f(this, _0, void 0), f(this, ev, void 0);
+		super(...e), v(this, X), f(this, ey, void 0), f(this, ty, void 0), f(this, ny, {}), f(this, ry, {}), f(this, iy, !1), f(this, ay, {}), f(this, Y, {}), f(this, oy, !1), f(this, sy, !1), f(this, cy, void 0), f(this, ly, void 0), f(this, uy, void 0);
 	}
 	static get viewer() {
-		return s0;
+		return _v;
 	}
 	static set viewer(e) {
-		s0 = e;
-		for (let e of o0) p(Y, e, iv).call(e);
+		_v = e;
+		for (let e of gv) p(X, e, my).call(e);
 	}
 	get viewer() {
-		return m(c0, this) ? m(c0, this) : s0 && !((e) => [...u1.values()].includes(e))(s0) || this.gateway === null ? s0 : d1(this.gateway);
+		return m(ey, this) ? m(ey, this) : _v && !((e) => [...nv.values()].includes(e))(_v) || this.gateway === null ? _v : rv(this.gateway);
 	}
 	set viewer(e) {
-		e !== m(c0, this) && (h(c0, this, e), p(Y, this, iv).call(this));
+		e !== m(ey, this) && (h(ey, this, e), p(X, this, my).call(this));
 	}
 	get disabled() {
 		return this.hasAttribute("disabled");
@@ -2123,77 +2238,77 @@ var i0 = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"gateway",
 			"viewer",
 			"disabled"
-		]), m(l0, this) ?? h(l0, this, p(Y, this, nv).call(this)), o0.add(this), p(Y, this, av).call(this);
+		]), m(ty, this) ?? h(ty, this, p(X, this, fy).call(this)), gv.add(this), p(X, this, hy).call(this);
 	}
 	disconnectedCallback() {
-		o0.delete(this), p(Y, this, iv).call(this);
+		gv.delete(this), p(X, this, my).call(this);
 	}
 	formDisabledCallback() {
-		m(l0, this) && (m(l0, this).button.disabled = this.disabled || this.matches(":disabled"));
+		m(ty, this) && (m(ty, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		m(m0, this) || (e === "disabled" && !ie(n) && (this.disabled = !1), e === "pressed" && (m(d0, this).liked = h(f0, this, ie(n))), e === "total" && (m(d0, this).total = oe(n)), p(Y, this, iv).call(this));
+		m(oy, this) || (e === "disabled" && !ie(n) && (this.disabled = !1), e === "pressed" && (m(ry, this).liked = h(iy, this, ie(n))), e === "total" && (m(ry, this).total = oe(n)), p(X, this, my).call(this));
 	}
 	focus(e) {
-		m(l0, this)?.button.focus(e);
+		m(ty, this)?.button.focus(e);
 	}
 };
-function nv() {
+function fy() {
 	let e = u("button", "button"), t = {
 		button: e,
 		heart: ne(),
 		label: u("span", "label"),
 		count: u("span", "count"),
-		message: new n0(e)
+		message: new fv(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => p(Y, this, cv).call(this, e), l(this, i0, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => p(X, this, e2).call(this, e), l(this, mv, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p(Y, this, cv).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p(X, this, e2).call(this, t);
 	}), t;
 }
-function rv() {
-	let { button: e, label: t } = m(l0, this);
+function py() {
+	let { button: e, label: t } = m(ty, this);
 	t.textContent = this.getAttribute("label") || "Like", d(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
-function iv() {
-	m(h0, this) || (h(h0, this, !0), queueMicrotask(() => {
-		h(h0, this, !1), p(Y, this, av).call(this);
+function my() {
+	m(sy, this) || (h(sy, this, !0), queueMicrotask(() => {
+		h(sy, this, !1), p(X, this, hy).call(this);
 	}));
 }
-function av() {
-	let e = m(_0, this);
-	if (m(ev, this)?.call(this), h(_0, this, h(ev, this, void 0)), !o0.has(this)) return e && h(p0, this, {
-		liked: m(J, this).liked,
-		total: m(J, this).total
+function hy() {
+	let e = m(ly, this);
+	if (m(uy, this)?.call(this), h(ly, this, h(uy, this, void 0)), !gv.has(this)) return e && h(ay, this, {
+		liked: m(Y, this).liked,
+		total: m(Y, this).total
 	}), e?.();
 	let [t, n, r, i] = [
 		this.videoId,
 		this.viewer,
-		m(u0, this),
-		ov.call(p(Y, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? m(d0, this) : {
-		...m(p0, this),
-		...m(d0, this)
+		m(ny, this),
+		gy.call(p(X, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? m(ry, this) : {
+		...m(ay, this),
+		...m(ry, this)
 	};
-	m(d0, this).total !== void 0 && (o.liked ??= m(f0, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(J, this).total) ?? o.total);
+	m(ry, this).total !== void 0 && (o.liked ??= m(iy, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(Y, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || p(Y, this, dv).call(this, ""), h(u0, this, {
+	s || p(X, this, r2).call(this, ""), h(ny, this, {
 		id: t,
 		viewer: n
-	}), h(p0, this, o), h(d0, this, {}), p(Y, this, rv).call(this), this.formDisabledCallback(), p(Y, this, sv).call(this, s ? m(J, this) : o), t !== void 0 && n && (h(_0, this, n.follow(t, (e) => p(Y, this, sv).call(this, e), {
+	}), h(ay, this, o), h(ry, this, {}), p(X, this, py).call(this), this.formDisabledCallback(), p(X, this, _y).call(this, s ? m(Y, this) : o), t !== void 0 && n && (h(ly, this, n.follow(t, (e) => p(X, this, _y).call(this, e), {
 		count: i,
 		live: !ae(this, "live"),
 		initial: o,
 		ticket: this.ticket
-	})), i && h(ev, this, de(this, () => n.counter.prefer(t)))), e?.();
+	})), i && h(uy, this, de(this, () => n.counter.prefer(t)))), e?.();
 }
-function ov() {
+function gy() {
 	return !ae(this, "count");
 }
-function sv(e) {
-	let { liked: t, total: n, stale: r, pending: a, delayed: o, signedOut: s, error: c } = e, { button: l, heart: ee, count: te } = m(l0, this), u = m(J, this);
-	h(J, this, e), d(l, "aria-pressed", !!t), d(ee, "fill", t ? "currentColor" : "none"), te.textContent = ov.call(p(Y, this)) ? ce(this, n) : "", h(m0, this, !0);
+function _y(e) {
+	let { liked: t, total: n, stale: r, pending: a, delayed: o, signedOut: s, error: c } = e, { button: l, heart: ee, count: te } = m(ty, this), u = m(Y, this);
+	h(Y, this, e), d(l, "aria-pressed", !!t), d(ee, "fill", t ? "currentColor" : "none"), te.textContent = gy.call(p(X, this)) ? ce(this, n) : "", h(oy, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: a,
@@ -2201,25 +2316,25 @@ function sv(e) {
 		stale: r,
 		"signed-out": s
 	})) d(this, e, n ? "" : null);
-	d(this, "error", c?.message), fe(this, c, u.error), this.hasAttribute("tabindex") || (this.tabIndex = 0), h(m0, this, !1);
+	d(this, "error", c?.message), fe(this, c, u.error), this.hasAttribute("tabindex") || (this.tabIndex = 0), h(oy, this, !1);
 	let ne = !t != !u.liked;
-	(ne || !o != !u.delayed || i(c) !== i(u.error) && (o || !c)) && p(Y, this, lv).call(this), ne && u.pending && !a && c && "kind" in c && p(Y, this, dv).call(this, p(Y, this, uv).call(this, c.kind)), c && c.message !== u.error?.message && pe(this, c);
+	(ne || !o != !u.delayed || i(c) !== i(u.error) && (o || !c)) && p(X, this, t2).call(this), ne && u.pending && !a && c && "kind" in c && p(X, this, r2).call(this, p(X, this, n2).call(this, c.kind)), c && c.message !== u.error?.message && pe(this, c);
 }
-function cv(e) {
+function e2(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), m(h0, this) && p(Y, this, av).call(this);
-	let { id: t, viewer: n } = m(u0, this);
-	if (p(Y, this, lv).call(this), t === void 0 || !n) return p(Y, this, sv).call(this, {
-		...m(J, this),
+	})(e), m(sy, this) && p(X, this, hy).call(this);
+	let { id: t, viewer: n } = m(ny, this);
+	if (p(X, this, t2).call(this), t === void 0 || !n) return p(X, this, _y).call(this, {
+		...m(Y, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(m(g0, this)?.id !== t || m(g0, this).ended) && h(g0, this, {
+	(m(cy, this)?.id !== t || m(cy, this).ended) && h(cy, this, {
 		id: t,
-		before: m(J, this).liked
+		before: m(Y, this).liked
 	});
-	let r = m(g0, this);
-	h(p0, this, {}), n.toggle(t).then((e) => {
+	let r = m(cy, this);
+	h(ay, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -2235,20 +2350,20 @@ function cv(e) {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && o("warn", i), n === "failed" && m(J, this).signedOut && pe(this, e), p(Y, this, dv).call(this, p(Y, this, uv).call(this, n)));
+		}))) && (i && o("warn", i), n === "failed" && m(Y, this).signedOut && pe(this, e), p(X, this, r2).call(this, p(X, this, n2).call(this, n)));
 	});
 }
-function lv() {
-	let { delayed: e, error: t } = m(J, this), n = i(t) && !m(u0, this).viewer?.counter.tickets.renewal;
-	p(Y, this, dv).call(this, e ? p(Y, this, uv).call(this, n ? "ticket" : "delayed") : "");
+function t2() {
+	let { delayed: e, error: t } = m(Y, this), n = i(t) && !m(ny, this).viewer?.counter.tickets.renewal;
+	p(X, this, r2).call(this, e ? p(X, this, n2).call(this, n ? "ticket" : "delayed") : "");
 }
-function uv(e) {
-	return this.getAttribute(`${e}-text`) ?? a0[e];
+function n2(e) {
+	return this.getAttribute(`${e}-text`) ?? hv[e];
 }
-function dv(e) {
-	m(l0, this).message.say(e);
+function r2(e) {
+	m(ty, this).message.say(e);
 }
-T(tv, "observedAttributes", [
+T(dy, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -2268,123 +2383,123 @@ T(tv, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), T(tv, "formAssociated", !0);
+]), T(dy, "formAssociated", !0);
 // client/src/button.ts
-var fv = e("like-button", tv), 
+var i2 = e("like-button", dy), 
 // client/src/taps.ts
-pv = 1e3, mv = 3e3, hv = 3e3, gv = {
+a2 = 2e3, o2 = 200, s2 = 3e3, c2 = 3e3, l2 = {
 	first: 500,
 	last: 15e3
-}, _v = /* @__PURE__ */ new WeakMap(), ey = /* @__PURE__ */ new WeakMap(), ty = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakSet(), sy = class {
+}, u2 = /* @__PURE__ */ new WeakMap(), d2 = /* @__PURE__ */ new WeakMap(), f2 = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), p2 = /* @__PURE__ */ new WeakMap(), m2 = /* @__PURE__ */ new WeakMap(), h2 = /* @__PURE__ */ new WeakMap(), g2 = /* @__PURE__ */ new WeakMap(), _2 = /* @__PURE__ */ new WeakMap(), e4 = /* @__PURE__ */ new WeakSet(), t4 = class {
 	constructor(e, t) {
-		v(this, oy), f(this, _v, void 0), f(this, ey, void 0), f(this, ty, 0), f(this, X, []), f(this, ny, 0), f(this, ry, 0), f(this, iy, 0), f(this, ay, 1e400), T(this, "delayed", !1), T(this, "error", void 0), h(_v, this, e), h(ey, this, t);
+		v(this, e4), f(this, u2, void 0), f(this, d2, void 0), f(this, f2, 0), f(this, Z, []), f(this, p2, 0), f(this, m2, -1e400), f(this, h2, 0), f(this, g2, 0), f(this, _2, 1e400), T(this, "delayed", !1), T(this, "error", void 0), h(u2, this, e), h(d2, this, t);
 	}
 	get waiting() {
-		return m(X, this).reduce((e, { parcel: t }) => e + t.count, m(ty, this));
+		return m(Z, this).reduce((e, { parcel: t }) => e + t.count, m(f2, this));
 	}
 	get due() {
-		return this.waiting === 0 ? 1e400 : Math.min(cy.call(p(oy, this)) ? 1e400 : m(ny, this), this.delayed ? 1e400 : m(ay, this));
+		return this.waiting === 0 ? 1e400 : Math.min(n4.call(p(e4, this)) ? 1e400 : m(p2, this), this.delayed ? 1e400 : m(_2, this));
 	}
 	tap(e) {
 		var t, n;
-		return this.error = this.waiting < 3e3 ? void 0 : new E("failed", `${mv} hearts wait already`), !this.error && (h(ty, this, (t = m(ty, this), n = t++, t)), n === 0 && m(iy, this) === 0 && h(ny, this, Math.max(m(ry, this), e + pv)), !0);
+		return this.error = this.waiting < 3e3 ? void 0 : new E("failed", `${s2} hearts wait already`), !this.error && (h(f2, this, (t = m(f2, this), n = t++, t)), n === 0 && m(g2, this) === 0 && h(p2, this, Math.max(m(h2, this), e + o2, Math.min(m(m2, this), e) + a2)), !0);
 	}
 	hurry() {
-		m(iy, this) > 0 && h(ny, this, m(ry, this));
+		m(g2, this) > 0 && h(p2, this, m(h2, this));
 	}
 	next(e) {
-		if (e >= m(ay, this) && (this.delayed = !0), !(cy.call(p(oy, this)) || e < m(ny, this))) return p(oy, this, dy).call(this, e), m(X, this).length === 0 && m(ty, this) > 0 && p(oy, this, ly).call(this), m(X, this)[0] && p(oy, this, uy).call(this, m(X, this)[0], e);
+		if (e >= m(_2, this) && (this.delayed = !0), !(n4.call(p(e4, this)) || e < m(p2, this))) return p(e4, this, a4).call(this, e), m(Z, this).length === 0 && m(f2, this) > 0 && p(e4, this, r4).call(this), m(Z, this)[0] && p(e4, this, i4).call(this, m(Z, this)[0], e);
 	}
 	leave(e) {
-		for (p(oy, this, dy).call(this, e); m(ty, this) > 0;) p(oy, this, ly).call(this);
-		return m(X, this).filter(({ underWay: e }) => !e).map((t) => p(oy, this, uy).call(this, t, e));
+		for (p(e4, this, a4).call(this, e); m(f2, this) > 0;) p(e4, this, r4).call(this);
+		return m(Z, this).filter(({ underWay: e }) => !e).map((t) => p(e4, this, i4).call(this, t, e));
 	}
 	answered(e, t, n, r) {
 		var a, o;
-		let s = m(X, this).find((t) => t.parcel === e);
-		s.underWay = !1, t?.retryAfter === void 0 ? (h(iy, this, 0), this.delayed = !1, h(ay, this, 1e400), h(X, this, m(X, this).filter((e) => e !== s)), this.error = t ?? this.error) : (t.status !== 429 && !i(t) && (s.doubted = Math.min(s.doubted, n)), i(t) || (this.delayed = !0), h(ry, this, r + t.retryAfter), h(ny, this, r + Math.max(t.retryAfter, Math.min(gv.first * 2 ** (h(iy, this, (a = m(iy, this), o = a++, a)), o), gv.last)) * (1 + m(_v, this).call(this) / 2)));
+		let s = m(Z, this).find((t) => t.parcel === e);
+		s.underWay = !1, t?.retryAfter === void 0 ? (h(g2, this, 0), this.delayed = !1, h(_2, this, 1e400), h(Z, this, m(Z, this).filter((e) => e !== s)), this.error = t ?? this.error) : (t.status !== 429 && !i(t) && (s.doubted = Math.min(s.doubted, n)), i(t) || (this.delayed = !0), h(h2, this, r + t.retryAfter), h(p2, this, r + Math.max(t.retryAfter, Math.min(l2.first * 2 ** (h(g2, this, (a = m(g2, this), o = a++, a)), o), l2.last)) * (1 + m(u2, this).call(this) / 2)));
 	}
 };
-function cy() {
-	return m(X, this).some(({ underWay: e }) => e);
+function n4() {
+	return m(Z, this).some(({ underWay: e }) => e);
 }
-function ly() {
-	let e = Math.min(m(ty, this), 50);
-	h(ty, this, m(ty, this) - e), m(X, this).push({
+function r4() {
+	let e = Math.min(m(f2, this), 50);
+	h(f2, this, m(f2, this) - e), m(Z, this).push({
 		parcel: {
 			count: e,
-			key: m(ey, this).call(this)
+			key: m(d2, this).call(this)
 		},
 		underWay: !1,
 		doubted: 1e400
 	});
 }
-function uy(e, t) {
-	return e.underWay = !0, h(ay, this, Math.min(m(ay, this), t + hv)), e.parcel;
+function i4(e, t) {
+	return e.underWay = !0, h(m2, this, t), h(_2, this, Math.min(m(_2, this), t + c2)), e.parcel;
 }
-function dy(e) {
-	let t = m(X, this).filter(({ underWay: t, doubted: n }) => t || e < n + 48e4);
-	t.length !== m(X, this).length && (h(X, this, t), this.error = new E("failed", "some hearts could not be confirmed, and may not count"), this.waiting > 0 || (h(iy, this, 0), this.delayed = !1, h(ay, this, 1e400)));
+function a4(e) {
+	let t = m(Z, this).filter(({ underWay: t, doubted: n }) => t || e < n + 48e4);
+	t.length !== m(Z, this).length && (h(Z, this, t), this.error = new E("failed", "some hearts could not be confirmed, and may not count"), this.waiting > 0 || (h(g2, this, 0), this.delayed = !1, h(_2, this, 1e400)));
 }
 // client/src/hearts.ts
-var fy = 1e4, py = () => globalThis.navigator?.onLine === !1, Z = /* @__PURE__ */ new WeakMap(), my = /* @__PURE__ */ new WeakMap(), hy = /* @__PURE__ */ new WeakMap(), gy = /* @__PURE__ */ new WeakMap(), _y = /* @__PURE__ */ new WeakMap(), e2 = /* @__PURE__ */ new WeakMap(), t2 = /* @__PURE__ */ new WeakMap(), n2 = /* @__PURE__ */ new WeakMap(), r2 = /* @__PURE__ */ new WeakMap(), i2 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), a2 = class {
+var o4 = 1e4, s4 = () => globalThis.navigator?.onLine === !1, c4 = /* @__PURE__ */ new WeakMap(), l4 = /* @__PURE__ */ new WeakMap(), u4 = /* @__PURE__ */ new WeakMap(), d4 = /* @__PURE__ */ new WeakMap(), f4 = /* @__PURE__ */ new WeakMap(), p4 = /* @__PURE__ */ new WeakMap(), m4 = /* @__PURE__ */ new WeakMap(), h4 = /* @__PURE__ */ new WeakMap(), g4 = /* @__PURE__ */ new WeakMap(), _4 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), e3 = class {
 	constructor(e, { gateway: t, api: n, counter: r, ticket: i } = {}) {
-		v(this, Q), T(this, "counter", void 0), f(this, Z, void 0), f(this, my, void 0), f(this, hy, new sy(Math.random, fa)), f(this, gy, /* @__PURE__ */ new Set()), f(this, _y, void 0), f(this, e2, void 0), f(this, t2, -1e400), f(this, n2, 0), f(this, r2, void 0), f(this, i2, void 0), h(Z, this, ot([e], g)[0]), h(my, this, new _m(t, n)), m(my, this).prepare(), this.counter = r ?? cc(m(my, this).gateway), this.counter.tickets.offer(m(Z, this), i);
+		v(this, Q), T(this, "counter", void 0), f(this, c4, void 0), f(this, l4, void 0), f(this, u4, new t4(Math.random, fa)), f(this, d4, /* @__PURE__ */ new Set()), f(this, f4, void 0), f(this, p4, void 0), f(this, m4, -1e400), f(this, h4, 0), f(this, g4, void 0), f(this, _4, void 0), h(c4, this, ot([e], g)[0]), h(l4, this, new ug(t, n)), m(l4, this).prepare(), this.counter = r ?? cc(m(l4, this).gateway), this.counter.tickets.offer(m(c4, this), i);
 	}
 	tap() {
-		m(hy, this).waiting === 0 && this.counter.tickets.retry(m(Z, this), "hearts");
-		let e = m(hy, this).tap(Date.now());
-		return e && m(_y, this) && h(t2, this, o2.call(p(Q, this)) + 1), p(Q, this, s2).call(this), e;
+		m(u4, this).waiting === 0 && this.counter.tickets.retry(m(c4, this), "hearts");
+		let e = m(u4, this).tap(Date.now());
+		return e && m(f4, this) && h(m4, this, t3.call(p(Q, this)) + 1), p(Q, this, n3).call(this), e;
 	}
 	follow(e) {
 		let t = { changed: e };
-		m(gy, this).add(t);
+		m(d4, this).add(t);
 		let n = (e, t) => {
-			h(_y, this, e), h(e2, this, t), p(Q, this, s2).call(this);
-		}, r = this.counter.followTotals(m(Z, this), n, (e) => n(m(_y, this), e)), i = this.counter.tickets.keep(m(Z, this), () => p(Q, this, u2).call(this));
-		return p(Q, this, u2).call(this), () => {
-			r(), i(), m(gy, this).delete(t);
+			h(f4, this, e), h(p4, this, t), p(Q, this, n3).call(this);
+		}, r = this.counter.followTotals(m(c4, this), n, (e) => n(m(f4, this), e)), i = this.counter.tickets.keep(m(c4, this), () => p(Q, this, a3).call(this));
+		return p(Q, this, a3).call(this), () => {
+			r(), i(), m(d4, this).delete(t);
 		};
 	}
 };
-function o2() {
-	return m(_y, this) && Math.max(m(_y, this).total, m(t2, this));
+function t3() {
+	return m(f4, this) && Math.max(m(f4, this).total, m(m4, this));
 }
-function s2() {
-	let [e, t] = [m(hy, this), Date.now()], n = e.next(t);
-	n && p(Q, this, c2).call(this, n), e.waiting > 0 ? m(i2, this) ?? h(i2, this, p(Q, this, l2).call(this)) : (m(i2, this)?.call(this), h(i2, this, void 0), (t >= m(n2, this) || e.error) && h(t2, this, -1e400)), clearTimeout(m(r2, this));
-	let r = e.waiting === 0 && m(t2, this) > -1e400 ? m(n2, this) : e.due;
-	r < 1e400 && h(r2, this, setTimeout(() => p(Q, this, s2).call(this), r - t)), p(Q, this, u2).call(this);
+function n3() {
+	let [e, t] = [m(u4, this), Date.now()], n = e.next(t);
+	n && p(Q, this, r3).call(this, n), e.waiting > 0 ? m(_4, this) ?? h(_4, this, p(Q, this, i3).call(this)) : (m(_4, this)?.call(this), h(_4, this, void 0), (t >= m(h4, this) || e.error) && h(m4, this, -1e400)), clearTimeout(m(g4, this));
+	let r = e.waiting === 0 && m(m4, this) > -1e400 ? m(h4, this) : e.due;
+	r < 1e400 && h(g4, this, setTimeout(() => p(Q, this, n3).call(this), r - t)), p(Q, this, a3).call(this);
 }
-async function c2(e) {
+async function r3(e) {
 	let [t, n, r] = [
-		m(Z, this),
+		m(c4, this),
 		Date.now(),
-		py()
+		s4()
 	], a = await this.counter.tickets.spend(t, "hearts", async (n) => {
-		let { stored: r } = await m(my, this).send("POST", "/likes", void 0, { likes: [{
+		let { stored: r } = await m(l4, this).send("POST", "/likes", void 0, { likes: [{
 			video: t,
 			...e,
 			ticket: n
 		}] }).catch((e) => g(!n && e.status === 401 ? new E("ticket", "none allows hearts") : e));
 		if (!r) throw new E("failed", "the answer is not that of the API", 0);
 	}, !0).then(() => void 0, (e) => e);
-	a ? _ && a.retryAfter !== void 0 && !i(a) && o("warn", a.message) : h(n2, this, Date.now() + fy), m(hy, this).answered(e, a, r && py() ? 1e400 : n, Date.now()), p(Q, this, s2).call(this);
+	a ? _ && a.retryAfter !== void 0 && !i(a) && o("warn", a.message) : h(h4, this, Date.now() + o4), m(u4, this).answered(e, a, r && s4() ? 1e400 : n, Date.now()), p(Q, this, n3).call(this);
 }
-function l2() {
+function i3() {
 	let { tickets: e } = this.counter, t = () => {
-		m(hy, this).hurry(), p(Q, this, s2).call(this);
+		m(u4, this).hurry(), p(Q, this, n3).call(this);
 	}, n = () => {
-		for (let e of m(hy, this).leave(Date.now())) p(Q, this, c2).call(this, e);
-	}, r = e.keep(m(Z, this), () => (!e.lackOf(m(Z, this), "hearts") || e.denies(m(Z, this), "hearts")) && t()), i = new AbortController();
+		for (let e of m(u4, this).leave(Date.now())) p(Q, this, r3).call(this, e);
+	}, r = e.keep(m(c4, this), () => (!e.lackOf(m(c4, this), "hearts") || e.denies(m(c4, this), "hearts")) && t()), i = new AbortController();
 	return _ && (addEventListener("online", t, i), addEventListener("pagehide", n, i), _.addEventListener("visibilitychange", () => _.hidden ? n() : t(), i)), () => {
 		r(), i.abort();
 	};
 }
-function u2() {
-	let { waiting: e, delayed: t } = m(hy, this), n = this.counter.tickets.errorOf(m(Z, this), "hearts", "see") ?? [m(hy, this).error, m(e2, this)].find((e) => e && !i(e)), r = {
-		total: o2.call(p(Q, this)),
-		stale: !!m(_y, this) && (m(_y, this).stale || !!m(e2, this)),
+function a3() {
+	let { waiting: e, delayed: t } = m(u4, this), n = this.counter.tickets.errorOf(m(c4, this), "hearts", "see") ?? [m(u4, this).error, m(p4, this)].find((e) => e && !i(e)), r = {
+		total: t3.call(p(Q, this)),
+		stale: !!m(f4, this) && (m(f4, this).stale || !!m(p4, this)),
 		pending: e > 0,
 		delayed: t,
 		error: n
@@ -2392,19 +2507,19 @@ function u2() {
 		...r,
 		error: n?.message
 	});
-	for (let e of m(gy, this)) e.last !== a && (e.last = a, queueMicrotask(() => m(gy, this).has(e) && e.changed(r)));
+	for (let e of m(d4, this)) e.last !== a && (e.last = a, queueMicrotask(() => m(d4, this).has(e) && e.changed(r)));
 }
-var d2 = 24, f2 = 6, p2 = 900, m2 = /* @__PURE__ */ new WeakSet(), h2 = class {
+var o3 = 24, s3 = 4, c3 = 10, l3 = /* @__PURE__ */ new WeakSet(), u3 = class {
 	constructor() {
-		v(this, m2), T(this, "region", u("span", "rising"));
+		v(this, l3), T(this, "region", u("span", "rising"));
 	}
 	add(e, t) {
 		if (document.hidden || !globalThis.matchMedia?.("(prefers-reduced-motion:no-preference)").matches) return;
-		let n = d2 - this.region.childElementCount - (t ? 0 : f2);
-		for (let r = Math.min(e, f2, n); r > 0; r--) p(m2, this, g2).call(this, t, t || e === 1 ? 0 : p2 * Math.random());
+		let n = o3 - this.region.childElementCount - (t ? 0 : s3), r = Math.min(e, c3, n);
+		for (let e = 0; e < r; e++) p(l3, this, d3).call(this, t, a2 * e / r);
 	}
 };
-function g2(e, t) {
+function d3(e, t) {
 	let n = ne();
 	n.setAttribute("part", "rising-heart");
 	let [r, i, a] = [
@@ -2439,91 +2554,91 @@ function g2(e, t) {
 	s.onfinish = s.oncancel = () => n.remove();
 }
 // client/src/like-hearts-element.ts
-var _2, e4 = ":host{position:relative;display:inline-flex;align-items:center}:host([hidden]),[part=message]:empty{display:none!important}button{display:grid;place-items:center;flex:none;width:max(44px,2.75em);height:max(44px,2.75em);padding:0;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation;-webkit-tap-highlight-color:#0000}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.5em;height:1.5em;color:var(--like-color,#d6336c);fill:currentColor;stroke:none}[part=count]{margin-inline:.6em .3em;font-variant-numeric:tabular-nums;white-space:nowrap;-webkit-user-select:none;user-select:none}:host([stale]) [part=count]{opacity:.6}[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;margin-inline-end:1.5em;flex:none;pointer-events:none}[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}" + f1 + "@media(prefers-reduced-motion:no-preference){button svg{transition:scale .15s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){svg{color:Highlight}}", t4 = {
+var f3, p3 = ":host{position:relative;display:inline-flex;align-items:center}:host([hidden]),[part=message]:empty{display:none!important}button{display:grid;place-items:center;flex:none;width:max(44px,2.75em);height:max(44px,2.75em);padding:0;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation;-webkit-tap-highlight-color:#0000}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.5em;height:1.5em;color:var(--like-color,#d6336c);fill:currentColor;stroke:none}[part=count]{margin-inline:.6em .3em;font-variant-numeric:tabular-nums;white-space:nowrap;-webkit-user-select:none;user-select:none}:host([stale]) [part=count]{opacity:.6}[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;margin-inline-end:1.5em;flex:none;pointer-events:none}[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}" + iv + "@media(prefers-reduced-motion:no-preference){button svg{transition:scale .15s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){svg{color:Highlight}}", m3 = {
 	delayed: "Not sent yet. Your hearts will be sent later.",
 	failed: "Some hearts were not saved.",
 	ticket: "Reload the page to send hearts."
-}, n4 = /* @__PURE__ */ new WeakMap(), r4 = /* @__PURE__ */ new WeakMap(), i4 = /* @__PURE__ */ new WeakMap(), a4 = /* @__PURE__ */ new WeakMap(), o4 = /* @__PURE__ */ new WeakMap(), s4 = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), c4 = class extends fc {
+}, h3 = /* @__PURE__ */ new WeakMap(), g3 = /* @__PURE__ */ new WeakMap(), _3 = /* @__PURE__ */ new WeakMap(), e6 = /* @__PURE__ */ new WeakMap(), t6 = /* @__PURE__ */ new WeakMap(), n6 = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), r6 = class extends fc {
 	constructor(...e) {
-		super(...e), v(this, $), f(this, n4, void 0), f(this, r4, {}), f(this, i4, {}), f(this, a4, 0), f(this, o4, !1), f(this, s4, void 0);
+		super(...e), v(this, $), f(this, h3, void 0), f(this, g3, {}), f(this, _3, {}), f(this, e6, 0), f(this, t6, !1), f(this, n6, void 0);
 	}
 	connectedCallback() {
 		re(this, [
 			"video",
 			"ticket",
 			"gateway"
-		]), m(n4, this) ?? h(n4, this, p($, this, l4).call(this)), p($, this, d4).call(this);
+		]), m(h3, this) ?? h(h3, this, p($, this, i6).call(this)), p($, this, o6).call(this);
 	}
 	disconnectedCallback() {
-		p($, this, u4).call(this);
+		p($, this, a6).call(this);
 	}
 	attributeChangedCallback() {
-		m(n4, this) && p($, this, u4).call(this);
+		m(h3, this) && p($, this, a6).call(this);
 	}
 };
-function l4() {
+function i6() {
 	let e = {
 		button: u("button", "button"),
 		count: u("span", "count"),
-		rising: new h2()
-	}, t = new n0(e.button);
-	return e.count.id = "count", e.button.setAttribute("aria-describedby", "count"), e.button.append(ne()), e.button.onclick = () => p($, this, p4).call(this), l(this, e4, e.button, e.count, e.rising.region, t.region), {
+		rising: new u3()
+	}, t = new fv(e.button);
+	return e.count.id = "count", e.button.setAttribute("aria-describedby", "count"), e.button.append(ne()), e.button.onclick = () => p($, this, c6).call(this), l(this, p3, e.button, e.count, e.rising.region, t.region), {
 		...e,
 		message: t
 	};
 }
-function u4() {
-	m(o4, this) || (h(o4, this, !0), queueMicrotask(() => {
-		h(o4, this, !1), p($, this, d4).call(this);
+function a6() {
+	m(t6, this) || (h(t6, this, !0), queueMicrotask(() => {
+		h(t6, this, !1), p($, this, o6).call(this);
 	}));
 }
-function d4() {
-	let e = m(s4, this);
-	h(s4, this, void 0), this.isConnected && p($, this, f4).call(this), e?.();
+function o6() {
+	let e = m(n6, this);
+	h(n6, this, void 0), this.isConnected && p($, this, s6).call(this), e?.();
 }
-function f4() {
-	let { button: e, message: t } = m(n4, this);
+function s6() {
+	let { button: e, message: t } = m(h3, this);
 	e.disabled = ie(this.getAttribute("disabled")), e.setAttribute("aria-label", `${this.getAttribute("label") || "Send a heart"} ${this.getAttribute("subject") ?? ""}`.trim());
-	let [n, r] = [this.videoId, this.gateway ?? _2.defaultGateway];
-	if (n !== m(r4, this).id || r !== m(r4, this).gateway) {
-		h(r4, this, {
+	let [n, r] = [this.videoId, this.gateway ?? f3.defaultGateway];
+	if (n !== m(g3, this).id || r !== m(g3, this).gateway) {
+		h(g3, this, {
 			id: n,
 			gateway: r
-		}), p($, this, m4).call(this, {}), t.say("");
+		}), p($, this, l6).call(this, {}), t.say("");
 		try {
-			n !== void 0 && (m(r4, this).hearts = new a2(n, { gateway: r }));
+			n !== void 0 && (m(g3, this).hearts = new e3(n, { gateway: r }));
 		} catch (e) {
-			p($, this, m4).call(this, { error: e });
+			p($, this, l6).call(this, { error: e });
 		}
 	}
-	p($, this, m4).call(this, m(i4, this));
-	let { hearts: i } = m(r4, this);
+	p($, this, l6).call(this, m(_3, this));
+	let { hearts: i } = m(g3, this);
 	if (!i) return;
 	i.counter.setTicket(n, this.ticket);
-	let a = [i.follow((e) => p($, this, m4).call(this, e)), i.counter.prefer(n)];
-	h(s4, this, () => a.forEach((e) => e()));
+	let a = [i.follow((e) => p($, this, l6).call(this, e)), i.counter.prefer(n)];
+	h(n6, this, () => a.forEach((e) => e()));
 }
-function p4() {
+function c6() {
 	var e;
-	if (m(o4, this) && p($, this, d4).call(this), !m(r4, this).hearts?.tap()) return p($, this, h4).call(this, "failed");
-	h(a4, this, (e = m(a4, this), ++e)), m(n4, this).rising.add(1, !0);
+	if (m(t6, this) && p($, this, o6).call(this), !m(g3, this).hearts?.tap()) return p($, this, u6).call(this, "failed");
+	h(e6, this, (e = m(e6, this), ++e)), m(h3, this).rising.add(1, !0);
 }
-function m4(e) {
-	let [{ total: t, stale: n, pending: r, delayed: a, error: o }, s] = [e, m(i4, this)], { count: c, rising: l } = m(n4, this);
-	h(i4, this, e), c.textContent = ce(this, t), t !== void 0 && s.total !== void 0 && l.add(t - s.total - m(a4, this), !1), h(a4, this, 0);
+function l6(e) {
+	let [{ total: t, stale: n, pending: r, delayed: a, error: o }, s] = [e, m(_3, this)], { count: c, rising: l } = m(h3, this);
+	h(_3, this, e), c.textContent = ce(this, t), t !== void 0 && s.total !== void 0 && l.add(t - s.total - m(e6, this), !1), h(e6, this, 0);
 	for (let [e, t] of Object.entries({
 		pending: r,
 		delayed: a,
 		stale: n
 	})) d(this, e, t ? "" : null);
 	d(this, "error", o?.message), fe(this, o, s.error);
-	let ee = o && o.message !== s.error?.message, te = i(o) && !(r && m(r4, this).hearts?.counter.tickets.renewal);
-	s.pending && !r && o && "kind" in o ? p($, this, h4).call(this, te ? "ticket" : "failed") : (!a != !s.delayed || a && ee || s.error && !o) && p($, this, h4).call(this, a ? te ? "ticket" : "delayed" : void 0), ee && pe(this, o);
+	let ee = o && o.message !== s.error?.message, te = i(o) && !(r && m(g3, this).hearts?.counter.tickets.renewal);
+	s.pending && !r && o && "kind" in o ? p($, this, u6).call(this, te ? "ticket" : "failed") : (!a != !s.delayed || a && ee || s.error && !o) && p($, this, u6).call(this, a ? te ? "ticket" : "delayed" : void 0), ee && pe(this, o);
 }
-function h4(e) {
-	m(n4, this).message.say(e ? this.getAttribute(`${e}-text`) ?? t4[e] : "");
+function u6(e) {
+	m(h3, this).message.say(e ? this.getAttribute(`${e}-text`) ?? m3[e] : "");
 }
-_2 = c4, T(c4, "observedAttributes", [
+f3 = r6, T(r6, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -2532,8 +2647,8 @@ _2 = c4, T(c4, "observedAttributes", [
 	"compact",
 	"lang",
 	"disabled"
-]), T(c4, "defaultGateway", "");
+]), T(r6, "defaultGateway", "");
 // client/src/embed-button.ts
-var g4 = import.meta.url, _4 = new URL(".", g4).href;
-fv.viewer ??= d1(_4), c4.defaultGateway = _4, e("like-hearts", c4);
-export { a2 as Hearts, fv as LikeButtonElement, E as LikeError, i_ as Viewer, sl as renewTickets };
+var d6 = import.meta.url, f6 = new URL(".", d6).href;
+i2.viewer ??= rv(f6), r6.defaultGateway = f6, e("like-hearts", r6);
+export { e3 as Hearts, i2 as LikeButtonElement, E as LikeError, m1 as Viewer, sl as renewTickets };

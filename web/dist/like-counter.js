@@ -39,7 +39,7 @@ function q(e, t, n) {
 	}) : e[t] = n, e;
 }
 // client/src/like-error.ts
-var ed = class extends Error {
+var du = class extends Error {
 	constructor(e, t, n, r) {
 		super(`like counter: ${t}`), q(this, "kind", void 0), q(this, "retryAfter", void 0), q(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
 	}
@@ -430,45 +430,44 @@ function no(e) {
 	};
 }
 // client/src/requests.ts
-var ro = 1e4, io = (e) => new Promise((t, n) => {
-	let r = setTimeout(n, ro, "the function did not answer in time");
-	(async () => e())().then(t, n).finally(() => clearTimeout(r));
-}), ao = (e) => String(e).replace(/\/+$/, ""), 
+var ro = 1e4, io = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/tickets.ts
-oo = [
+ao = [
 	"see",
 	"like",
 	"hearts"
-], so = {
+], oo = {
 	see: /^[\dsh]/,
-	like: /^[\dlm]/,
+	like: /^[\dl]/,
 	hearts: /^h/
-}, M = (e, t) => so[t].test(e), co = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), N = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, lo = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakSet(), uo = class {
+}, M = (e, t) => oo[t].test(e), so = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), N = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, co = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakSet(), lo = class {
 	constructor() {
-		_(this, P), q(this, "videos", /* @__PURE__ */ new Map()), u(this, lo, /* @__PURE__ */ new Set()), q(this, "renewal", void 0);
+		_(this, P), q(this, "videos", /* @__PURE__ */ new Map()), u(this, co, /* @__PURE__ */ new Set()), q(this, "supplied", /* @__PURE__ */ new Set()), q(this, "renewal", void 0);
 	}
 	askAgain() {
 		for (let { needs: e } of this.videos.values()) for (let t of e.values()) t.state === "denied" && (t.state = "unmet");
 		this.renewal?.plan();
+		for (let e of this.supplied) e();
 	}
 	offer(e, t) {
 		let n = t?.trim();
 		if (!n) return;
-		if (!co(n)) return o("warn", `like counter: a ticket is ignored, since it lacks the form EXPIRY.MAC: ${n.slice(0, 20)}…`);
-		let r = d(P, this, es).call(this, e);
+		if (!so(n)) return o("warn", `like counter: a ticket is ignored, since it lacks the form EXPIRY.MAC: ${n.slice(0, 20)}…`);
+		let r = d(P, this, uo).call(this, e);
 		if (r.bad.has(n) || r.good.includes(n)) return;
 		r.good = [n, ...r.good].sort((e, t) => N(t) - N(e) || 0), this.renewal?.plan();
 		let i = [...r.needs.keys()].filter((t) => this.of(e, t));
 		for (let e of i) r.needs.delete(e);
 		i.length > 0 && this.tell(e);
+		for (let t of this.supplied) t(e);
 	}
 	of(e, t) {
 		return this.videos.get(e)?.good.find((e) => M(e, t));
 	}
 	refuse(e, t, n, r) {
-		let i = d(P, this, es).call(this, e);
+		let i = d(P, this, uo).call(this, e);
 		if (i.bad.add(n), i.good = i.good.filter((e) => e !== n), !this.of(e, t) && !i.needs.has(t)) {
-			let a = new ed("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
+			let a = new du("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
 			i.needs.set(t, {
 				error: a,
 				state: this.renewal ? "asked" : "unmet"
@@ -485,7 +484,7 @@ oo = [
 			this.refuse(e, t, a, n.message.replace("like counter: ", ""));
 		}
 		let o = this.lackOf(e, t);
-		throw o && (!r || this.denies(e, t)) ? o : new ed("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
+		throw o && (!r || this.denies(e, t)) ? o : new du("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
 	}
 	retry(e, t) {
 		this.videos.get(e)?.needs.delete(t);
@@ -503,19 +502,19 @@ oo = [
 		return !!this.lackOf(e, "see");
 	}
 	keep(e, t) {
-		let [n, r] = [d(P, this, es).call(this, e), () => t?.()];
+		let [n, r] = [d(P, this, uo).call(this, e), () => t?.()];
 		return n.users.add(r), this.renewal?.plan(), () => {
 			n.users.delete(r) && (n.users.size + n.good.length + n.bad.size === 0 && this.videos.delete(e), this.renewal?.plan());
 		};
 	}
 	listen(e) {
-		return f(lo, this).add(e), () => void f(lo, this).delete(e);
+		return f(co, this).add(e), () => void f(co, this).delete(e);
 	}
 	tell(e) {
-		for (let t of [...f(lo, this), ...d(P, this, es).call(this, e).users]) t(e);
+		for (let t of [...f(co, this), ...d(P, this, uo).call(this, e).users]) t(e);
 	}
 };
-function es(e) {
+function uo(e) {
 	let t = this.videos.get(e) ?? {
 		good: [],
 		bad: /* @__PURE__ */ new Set(),
@@ -525,36 +524,36 @@ function es(e) {
 	return this.videos.set(e, t), t;
 }
 // client/src/gateway.ts
-var ts = (e) => ({
+var es = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
 });
-async function ns(e) {
+async function ts(e) {
 	let { detail: t, refused: n } = await e.json().catch(() => ({}));
 	return Object.assign(Error(`like counter: ${t ?? `the gateway answered ${e.status}`}`, { cause: e }), {
 		detail: t,
 		refused: n
 	});
 }
-var rs = (e) => e.toISOString?.() ?? String(e), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), ss = class {
+var ns = (e) => e.toISOString?.() ?? String(e), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), os = class {
 	constructor(e = "", t = 200, n) {
-		_(this, I), q(this, "tickets", new uo()), u(this, is, void 0), u(this, as, void 0), u(this, os, void 0), u(this, F, (e) => this.tickets.of(e, "see")), p(is, this, ao(e)), p(as, this, t), p(os, this, n);
+		_(this, I), q(this, "tickets", new lo()), u(this, rs, void 0), u(this, is, void 0), u(this, as, void 0), u(this, F, (e) => this.tickets.of(e, "see")), p(rs, this, io(e)), p(is, this, t), p(as, this, n);
 	}
 	setTicket(e, t) {
 		this.tickets.offer(String(e), t);
 	}
 	async counts(e, t = st) {
-		let n = at(e, t), r = await d(I, this, cs).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
+		let n = at(e, t), r = await d(I, this, ss).call(this, "videos/likes", n), i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(this.tickets.lackOf(e, "see") ?? it(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ts(r)
+			...es(r)
 		};
 	}
 	async history(e, t = {}) {
 		at([e], st);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return d(I, this, ls).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return d(I, this, cs).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -563,7 +562,7 @@ var rs = (e) => e.toISOString?.() ?? String(e), is = /* @__PURE__ */ new WeakMap
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return at([e], st), d(I, this, ls).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return at([e], st), d(I, this, cs).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r,
@@ -571,25 +570,25 @@ var rs = (e) => e.toISOString?.() ?? String(e), is = /* @__PURE__ */ new WeakMap
 		});
 	}
 	async trending(e = {}) {
-		return no(await d(I, this, ls).call(this, "videos/trending", {
+		return no(await d(I, this, cs).call(this, "videos/trending", {
 			...e,
 			window: to(e),
 			of: eo(e)
 		}));
 	}
 	async totals(e, t) {
-		let n = await d(I, this, cs).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
+		let n = await d(I, this, ss).call(this, "totals", [...e].sort(), t ? "&after=now" : "");
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ts(n)
+			...es(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return d(I, this, us).call(this, `${t}/stream?${lt(e, f(F, this))}&heartbeat=1`);
+		return d(I, this, ls).call(this, `${t}/stream?${lt(e, f(F, this))}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return d(I, this, us).call(this, "videos/trending/stream", {
+		return d(I, this, ls).call(this, "videos/trending/stream", {
 			window: to(e),
 			limit: t,
 			tz: n,
@@ -608,53 +607,53 @@ var rs = (e) => e.toISOString?.() ?? String(e), is = /* @__PURE__ */ new WeakMap
 				(a + e > ct || i.at(-1).length === t) && (i.push([]), a = 0), i.at(-1).push(o), a += e;
 			}
 			return i;
-		}(e, f(as, this), f(F, this));
+		}(e, f(is, this), f(F, this));
 	}
 };
-async function cs(e, t, n = "") {
+async function ss(e, t, n = "") {
 	let r = [];
 	for (let i of this.groups(t.filter((e) => !this.tickets.hides(e)))) {
 		let t = new Map(i.map((e) => [e, f(F, this).call(this, e)]));
 		try {
-			r.push(await d(I, this, ls).call(this, `${e}?${lt(i, f(F, this))}${n}`));
+			r.push(await d(I, this, cs).call(this, `${e}?${lt(i, f(F, this))}${n}`));
 		} catch (a) {
 			let { detail: o, refused: s = [] } = a, c = s.filter((e) => t.has(e));
 			if (c.length === 0) throw a;
 			for (let e of c) this.tickets.refuse(e, "see", t.get(e), e === s[0] ? o : "it is missing, wrong or expired");
-			r.push(...await d(I, this, cs).call(this, e, i, n));
+			r.push(...await d(I, this, ss).call(this, e, i, n));
 		}
 	}
 	return r;
 }
-async function ls(e, t) {
-	let n = f(os, this), r = {
+async function cs(e, t) {
+	let n = f(as, this), r = {
 		...g(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
 		signal: AbortSignal.timeout?.(ro)
-	}, i = await fetch(d(I, this, us).call(this, e, t), r);
+	}, i = await fetch(d(I, this, ls).call(this, e, t), r);
 	if (i.ok) return ut(i);
-	throw await ns(i);
+	throw await ts(i);
 }
-function us(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, rs(t)]]);
-	return `${f(is, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function ls(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ns(t)]]);
+	return `${f(rs, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ds = 1e3, ec = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), nc = class {
+var us = 1e3, ds = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), ec = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), tc = class {
 	constructor(e) {
-		_(this, B), u(this, ec, void 0), u(this, L, /* @__PURE__ */ new Set()), u(this, R, new ni({
+		_(this, B), u(this, ds, void 0), u(this, L, /* @__PURE__ */ new Set()), u(this, R, new ni({
 			wanted: () => f(L, this).size > 0,
-			begin: () => d(B, this, rc).call(this),
-			end: () => d(B, this, ic).call(this),
-			url: () => f(ec, this).url,
+			begin: () => d(B, this, nc).call(this),
+			end: () => d(B, this, rc).call(this),
+			url: () => f(ds, this).url,
 			events: {
-				feed_state: ({ stale: e }) => d(B, this, sc).call(this, e),
-				trending: (e) => d(B, this, oc).call(this, e)
+				feed_state: ({ stale: e }) => d(B, this, oc).call(this, e),
+				trending: (e) => d(B, this, ac).call(this, e)
 			},
-			silent: () => d(B, this, sc).call(this, !0),
-			poll: () => void d(B, this, ac).call(this),
+			silent: () => d(B, this, oc).call(this, !0),
+			poll: () => void d(B, this, ic).call(this),
 			lowPriority: !0
-		})), u(this, tc, new tt()), u(this, z, void 0), p(ec, this, e);
+		})), u(this, ec, new tt()), u(this, z, void 0), p(ds, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
@@ -663,38 +662,38 @@ var ds = 1e3, ec = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMa
 		};
 	}
 };
-function rc() {
-	f(R, this).opened || f(R, this).pollLater(f(R, this).open() ? ds : 0);
+function nc() {
+	f(R, this).opened || f(R, this).pollLater(f(R, this).open() ? us : 0);
 }
-function ic() {
+function rc() {
 	f(L, this).size === 0 && p(z, this, void 0);
 }
-async function ac() {
-	if (f(R, this).works && f(z, this) || f(tc, this).waits) return;
+async function ic() {
+	if (f(R, this).works && f(z, this) || f(ec, this).waits) return;
 	let e = f(z, this);
 	try {
-		let t = await f(ec, this).request();
-		f(tc, this).worked(), f(R, this).opened && (!f(R, this).works || f(z, this) === e) && d(B, this, cc).call(this, t);
+		let t = await f(ds, this).request();
+		f(ec, this).worked(), f(R, this).opened && (!f(R, this).works || f(z, this) === e) && d(B, this, sc).call(this, t);
 	} catch (e) {
-		f(tc, this).failed(e);
+		f(ec, this).failed(e);
 		let { cause: t, message: n } = e;
 		[
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0) && o("error", n), f(R, this).works || d(B, this, sc).call(this, !0);
+		].includes(t?.status ?? 0) && o("error", n), f(R, this).works || d(B, this, oc).call(this, !0);
 	}
 }
-function oc(e) {
-	d(B, this, cc).call(this, no(e));
+function ac(e) {
+	d(B, this, sc).call(this, no(e));
 }
-function sc(e) {
-	f(z, this) && d(B, this, cc).call(this, {
+function oc(e) {
+	f(z, this) && d(B, this, sc).call(this, {
 		...f(z, this),
 		stale: e
 	});
 }
-function cc({ now: e, last: t, stale: n }) {
+function sc({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -706,7 +705,7 @@ function cc({ now: e, last: t, stale: n }) {
 	}
 }
 // client/src/windows.ts
-var lc = {
+var cc = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -719,7 +718,7 @@ var lc = {
 			windows: n
 		}]
 	})
-}, uc = ({ id: e, total: t, windows: n }) => ({
+}, lc = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -727,16 +726,16 @@ var lc = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), dc = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), el = class extends ui {
+}), uc = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), dc = class extends ui {
 	constructor(...e) {
-		super(...e), u(this, dc, -1e400), u(this, V, void 0);
+		super(...e), u(this, uc, -1e400), u(this, V, void 0);
 	}
 	fresh(e, t) {
-		!e && t && p(dc, this, Math.max(f(dc, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && p(uc, this, Math.max(f(uc, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + f(dc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + f(uc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -758,44 +757,44 @@ var lc = {
 	}
 }, 
 // client/src/index.ts
-tl = (e) => console.error(e), nl = ({ totals: e, ...t }) => ({
+el = (e) => console.error(e), tl = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), rl = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), ol = /* @__PURE__ */ new WeakMap(), sl = /* @__PURE__ */ new WeakSet(), cl = class extends ss {
+}), nl = /* @__PURE__ */ new WeakMap(), rl = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), ol = /* @__PURE__ */ new WeakSet(), sl = class extends os {
 	constructor(...e) {
-		super(...e), _(this, sl), u(this, rl, new el({
-			counts: (e, t) => d(sl, this, ll).call(this, e, t),
+		super(...e), _(this, ol), u(this, nl, new dc({
+			counts: (e, t) => d(ol, this, cl).call(this, e, t),
 			cachedFor: 0,
 			tickets: this.tickets,
-			events: lc,
+			events: cc,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), u(this, il, new ui({
-			counts: (e, t, n) => d(sl, this, ul).call(this, e, t, n),
+		})), u(this, rl, new ui({
+			counts: (e, t, n) => d(ol, this, ll).call(this, e, t, n),
 			cachedFor: 5e3,
 			tickets: this.tickets,
 			events: {
-				...lc,
-				totals: nl
+				...cc,
+				totals: tl
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => f(al, this) ? this.stream(e, "totals") : this.stream(e)
-		})), u(this, al, !0), u(this, ol, /* @__PURE__ */ new Map());
+			url: (e) => f(il, this) ? this.stream(e, "totals") : this.stream(e)
+		})), u(this, il, !0), u(this, al, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = tl) {
-		return f(rl, this).follow(e, t, n);
+	follow(e, t, n = el) {
+		return f(nl, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = tl, { live: r = !0 } = {}) {
-		return f(il, this).follow(e, t, n, r);
+	followTotals(e, t, n = el, { live: r = !0 } = {}) {
+		return f(rl, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return f(il, this).read([String(e)], !0);
+		return f(rl, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [f(rl, this), f(il, this)].map((t) => t.prefer(String(e)));
+		let t = [f(nl, this), f(rl, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -803,44 +802,44 @@ tl = (e) => console.error(e), nl = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = f(ol, this).get(n) ?? new nc(i);
-		return f(ol, this).set(n, a), a.follow(t);
+		}, a = f(al, this).get(n) ?? new tc(i);
+		return f(al, this).set(n, a), a.follow(t);
 	}
 };
-async function ll(e, t) {
+async function cl(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(uc)
+		videos: n.videos.map(lc)
 	};
 }
-async function ul(e, t, n) {
+async function ll(e, t, n) {
 	try {
-		if (f(al, this)) return nl(await this.totals(e, n));
+		if (f(il, this)) return tl(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await d(sl, this, ll).call(this, e, t);
-	return p(al, this, !1), r;
+	let r = await d(ol, this, cl).call(this, e, t);
+	return p(il, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, dl = t[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
-function eu(e) {
-	let t = ao(e), n = dl.get(t) ?? new cl(t);
-	return dl.set(t, n), n;
+var t = globalThis, ul = t[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
+function dl(e) {
+	let t = io(e), n = ul.get(t) ?? new sl(t);
+	return ul.set(t, n), n;
 }
-var tu = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+var eu = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/video-element.ts
-nu = /* @__PURE__ */ new WeakMap(), ru = class extends s {
+tu = /* @__PURE__ */ new WeakMap(), nu = class extends s {
 	constructor(...e) {
-		super(...e), u(this, nu, void 0);
+		super(...e), u(this, tu, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		p(nu, this, e), l(this, "video", e);
+		p(tu, this, e), l(this, "video", e);
 	}
 	get ticket() {
 		return this.getAttribute("ticket");
@@ -856,18 +855,18 @@ nu = /* @__PURE__ */ new WeakMap(), ru = class extends s {
 	}
 	get videoId() {
 		let e = this.video || void 0;
-		return e === String(f(nu, this)) ? f(nu, this) ?? e : e;
+		return e === String(f(tu, this)) ? f(tu, this) ?? e : e;
 	}
 }, 
 // client/src/like-counter-element.ts
-iu, au = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ou = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+ru, iu = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", au = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e))(e.status) : t !== "Error", U = /* @__PURE__ */ new WeakMap(), su = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), n = class extends ru {
+].includes(e))(e.status) : t !== "Error", U = /* @__PURE__ */ new WeakMap(), ou = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), n = class extends nu {
 	constructor(...e) {
-		super(...e), _(this, K), u(this, U, void 0), u(this, su, {}), u(this, W, {}), u(this, G, void 0);
+		super(...e), _(this, K), u(this, U, void 0), u(this, ou, {}), u(this, W, {}), u(this, G, void 0);
 	}
 	connectedCallback() {
 		(function(e, t) {
@@ -879,7 +878,7 @@ iu, au = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 			"video",
 			"ticket",
 			"gateway"
-		]), this.shadowRoot || c(this, au, function() {
+		]), this.shadowRoot || c(this, iu, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -895,24 +894,24 @@ iu, au = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), d(K, this, cu).call(this);
+		}("span", "count"), document.createElement("i")), d(K, this, su).call(this);
 	}
 	disconnectedCallback() {
 		f(U, this)?.call(this), p(U, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && p(G, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), f(U, this) && (e === "video" || e === "gateway" || e === "live" ? d(K, this, cu).call(this) : e === "ticket" ? d(K, this, lu).call(this) : n !== t && d(K, this, uu).call(this, f(W, this)));
+		e === "total" && p(G, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), f(U, this) && (e === "video" || e === "gateway" || e === "live" ? d(K, this, su).call(this) : e === "ticket" ? d(K, this, cu).call(this) : n !== t && d(K, this, lu).call(this, f(W, this)));
 	}
 };
-function cu() {
+function su() {
 	f(U, this)?.call(this);
-	let e = this.videoId, t = ao(this.gateway ?? iu.gatewayOf(this)), n = eu(t), r = f(su, this);
-	p(su, this, {
+	let e = this.videoId, t = io(this.gateway ?? ru.gatewayOf(this)), n = dl(t), r = f(ou, this);
+	p(ou, this, {
 		id: e,
 		counter: n
-	}), d(K, this, lu).call(this), r.id !== void 0 && e !== r.id && p(G, this, void 0), d(K, this, uu).call(this, e === r.id && n === r.counter ? f(W, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => d(K, this, uu).call(this, e), (e) => {
-		d(K, this, uu).call(this, {
+	}), d(K, this, cu).call(this), r.id !== void 0 && e !== r.id && p(G, this, void 0), d(K, this, lu).call(this, e === r.id && n === r.counter ? f(W, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => d(K, this, lu).call(this, e), (e) => {
+		d(K, this, lu).call(this, {
 			...f(W, this),
 			stale: (f(W, this).total ?? f(G, this)) !== void 0,
 			error: e
@@ -923,7 +922,7 @@ function cu() {
 				message: r,
 				cancelable: !0
 			})) && (o("error", t), n && o("warn", n));
-		}(this, e, ou(e) ? tu(t) : void 0);
+		}(this, e, au(e) ? eu(t) : void 0);
 	}, { live: !re(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
@@ -939,13 +938,13 @@ function cu() {
 		i(), a?.();
 	});
 }
-function lu() {
+function cu() {
 	queueMicrotask(() => {
-		let { id: e, counter: t } = f(su, this);
+		let { id: e, counter: t } = f(ou, this);
 		e !== void 0 && t.setTicket(e, this.ticket);
 	});
 }
-function uu(e) {
+function lu(e) {
 	(function(e, t, n) {
 		if (l(e, "needs-ticket", i(t) ? "" : null), !i(t) || t === n) return;
 		let r = { video: e.getAttribute("video") };
@@ -958,13 +957,13 @@ function uu(e) {
 	let { total: t = f(G, this), stale: n, error: r } = p(W, this, e), [a, o] = this.shadowRoot.querySelectorAll("span, i");
 	a.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ie(e), ne(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), o.textContent = t === void 0 ? "" : ` ${d(K, this, du).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), l(this, "error", r?.message);
+	}(this, t), o.textContent = t === void 0 ? "" : ` ${d(K, this, uu).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), l(this, "error", r?.message);
 }
-function du(e) {
+function uu(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ie(this)).select(e)}`) ?? t;
 }
-iu = n, q(n, "observedAttributes", [
+ru = n, q(n, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -983,15 +982,15 @@ iu = n, q(n, "observedAttributes", [
 ]), q(n, "gatewayOf", () => "");
 // client/src/renewal.ts
 function r(e, t) {
-	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : eu(String(e));
-	n.renewal = new dd(n, t), n.askAgain();
+	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : dl(String(e));
+	n.renewal = new ud(n, t), n.askAgain();
 }
-var td = 50, nd = 3e5, rd = 1e4, id = {
+var ed = 50, td = 3e5, nd = 1e4, rd = {
 	first: 1e3,
 	last: 6e4
-}, J = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakSet(), dd = class {
+}, J = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakSet(), ud = class {
 	constructor(e, t) {
-		_(this, Z), u(this, J, void 0), u(this, ad, void 0), u(this, od, /* @__PURE__ */ new WeakMap()), u(this, sd, .2 + .8 * Math.random()), u(this, Y, 0), u(this, X, 0), u(this, cd, !1), u(this, ld, !1), u(this, ud, void 0), p(J, this, e), p(ad, this, t), h && (h.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
+		_(this, Z), u(this, J, void 0), u(this, id, void 0), u(this, ad, /* @__PURE__ */ new WeakMap()), u(this, od, .2 + .8 * Math.random()), u(this, Y, 0), u(this, X, 0), u(this, sd, !1), u(this, cd, !1), u(this, ld, void 0), p(J, this, e), p(id, this, t), h && (h.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
 			p(X, this, 0);
 			for (let t of e.videos.values()) d(Z, this, Q).call(this, t).notBefore = 0;
 			this.plan();
@@ -999,73 +998,80 @@ var td = 50, nd = 3e5, rd = 1e4, id = {
 	}
 	refused(e, t) {
 		let n = d(Z, this, Q).call(this, e);
-		Date.now() - n.answered < rd ? d(Z, this, of).call(this, n) : n.failures = 0, t && N(t) < 1e400 && p(Y, this, Math.max(f(Y, this), N(t))), this.plan();
+		Date.now() - n.answered < nd ? d(Z, this, af).call(this, n) : n.failures = 0, t && N(t) < 1e400 && p(Y, this, Math.max(f(Y, this), N(t))), this.plan();
 	}
 	plan() {
-		f(ld, this) || (p(ld, this, !0), d(Z, this, ef).call(this, td));
+		f(cd, this) || (p(cd, this, !0), d(Z, this, dd).call(this, ed));
+	}
+	async fetch(e) {
+		let t = await ((e) => new Promise((t, n) => {
+			let r = setTimeout(n, ro, "the function did not answer in time");
+			(async () => e())().then(t, n).finally(() => clearTimeout(r));
+		}))(() => f(id, this).call(this, [...e])).then(cf).catch((e) => {
+			o("warn", `like counter: no new tickets: ${String(e)}`);
+		});
+		return t ? e.map((e) => [t.get(e) || []].flat().map((e) => String(e).trim())) : void 0;
 	}
 };
-function ef(e) {
-	clearTimeout(f(ud, this)), e < 1e400 && p(ud, this, setTimeout(() => d(Z, this, tf).call(this), Math.min(e, id.last)));
+function dd(e) {
+	clearTimeout(f(ld, this)), e < 1e400 && p(ld, this, setTimeout(() => d(Z, this, ef).call(this), Math.min(e, rd.last)));
 }
-function tf() {
-	if (p(ld, this, !1), f(cd, this) || f(J, this).renewal !== this) return;
-	let e = Date.now(), t = [...f(J, this).videos].filter(([, e]) => e.users.size > 0 && !sf(e)), n = t.reduce((e, [, t]) => Math.min(e, d(Z, this, nf).call(this, t)), 1e400);
-	if (n > e) return d(Z, this, ef).call(this, n - e);
-	let r = Math.max(e, f(Y, this)) + nd;
-	p(Y, this, 0), d(Z, this, rf).call(this, t.filter(([, e]) => $(e).length > 0 || d(Z, this, Q).call(this, e).expiry <= r));
+function ef() {
+	if (p(cd, this, !1), f(sd, this) || f(J, this).renewal !== this) return;
+	let e = Date.now(), t = [...f(J, this).videos].filter(([, e]) => e.users.size > 0 && !of(e)), n = t.reduce((e, [, t]) => Math.min(e, d(Z, this, tf).call(this, t)), 1e400);
+	if (n > e) return d(Z, this, dd).call(this, n - e);
+	let r = Math.max(e, f(Y, this)) + td;
+	p(Y, this, 0), d(Z, this, nf).call(this, t.filter(([, e]) => $(e).length > 0 || d(Z, this, Q).call(this, e).expiry <= r));
 }
-function nf(e) {
+function tf(e) {
 	let [t, { notBefore: n, ahead: r }] = [$(e), d(Z, this, Q).call(this, e)];
 	return h?.hidden && t.every((e) => e === "see") ? 1e400 : Math.max(f(X, this), n, t.length > 0 ? 0 : r);
 }
 function Q(e) {
-	let t = f(od, this).get(e) ?? {
+	let t = f(ad, this).get(e) ?? {
 		expiry: 0,
 		ahead: 1e400,
 		notBefore: 0,
 		answered: -1e400,
 		failures: 0
 	};
-	f(od, this).set(e, t);
-	let n = oo.flatMap((t) => e.good.find((e) => M(e, t)) ?? []), r = n.length > 0 ? Math.min(...n.map(N)) : 0;
+	f(ad, this).set(e, t);
+	let n = ao.flatMap((t) => e.good.find((e) => M(e, t)) ?? []), r = n.length > 0 ? Math.min(...n.map(N)) : 0;
 	if (r === t.expiry) return t;
 	let i = r - Date.now();
 	return Object.assign(t, {
 		expiry: r,
-		ahead: i > rd ? r - f(sd, this) * Math.min(i / 4, nd) : 1e400
+		ahead: i > nd ? r - f(od, this) * Math.min(i / 4, td) : 1e400
 	});
 }
-async function rf(e) {
-	p(cd, this, !0);
-	let t = await io(() => f(ad, this).call(this, e.map(([e]) => e))).then(lf).catch((e) => {
-		o("warn", `like counter: no new tickets: ${String(e)}`);
-	});
+async function nf(e) {
+	p(sd, this, !0);
+	let t = await this.fetch(e.map(([e]) => e));
 	p(X, this, 0);
-	for (let [n, r] of e) {
-		let e = d(Z, this, Q).call(this, r), i = t ? [t.get(n) || []].flat().map((e) => String(e).trim()) : void 0;
-		d(Z, this, af).call(this, n, r, i) ? Object.assign(e, {
+	for (let [n, [r, i]] of e.entries()) {
+		let e = d(Z, this, Q).call(this, i), a = t?.[n];
+		d(Z, this, rf).call(this, r, i, a) ? Object.assign(e, {
 			ahead: 1e400,
 			notBefore: 0,
-			answered: i.length > 0 ? Date.now() : -1e400
-		}) : d(Z, this, of).call(this, e), t || p(X, this, Math.max(f(X, this), e.notBefore));
+			answered: a.length > 0 ? Date.now() : -1e400
+		}) : d(Z, this, af).call(this, e), t || p(X, this, Math.max(f(X, this), e.notBefore));
 	}
-	p(cd, this, !1), this.plan();
+	p(sd, this, !1), this.plan();
 }
-function af(e, t, n) {
+function rf(e, t, n) {
 	for (let r of n ?? []) {
-		if (f(J, this).offer(e, r), t.good.includes(r)) for (let e of t.good) cf(r, e) && t.bad.add(e);
+		if (f(J, this).offer(e, r), t.good.includes(r)) for (let e of t.good) sf(r, e) && t.bad.add(e);
 		t.good = t.good.filter((e) => !t.bad.has(e));
 	}
-	let r = !!n?.every(co);
+	let r = !!n?.every(so);
 	for (let e of $(t)) t.needs.get(e).state = r && !n.some((t) => M(t, e)) ? "denied" : "unmet";
 	return t.needs.size > 0 && f(J, this).tell(e), r && $(t).length === 0;
 }
-function of(e) {
-	e.notBefore = Date.now() + Math.min(id.first * 2 ** e.failures++, id.last) * (1 + f(sd, this) / 2);
+function af(e) {
+	e.notBefore = Date.now() + Math.min(rd.first * 2 ** e.failures++, rd.last) * (1 + f(od, this) / 2);
 }
-var $ = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), sf = (e) => e.needs.size > 0 && e.good.length + $(e).length === 0, cf = (e, t) => N(t) < N(e) && oo.every((n) => M(e, n) || !M(t, n));
-function lf(e) {
+var $ = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), of = (e) => e.needs.size > 0 && e.good.length + $(e).length === 0, sf = (e, t) => N(t) < N(e) && ao.every((n) => M(e, n) || !M(t, n));
+function cf(e) {
 	if (Object.prototype.toString.call(e) !== "[object Object]") throw Error("the function must return an object with tickets by id");
 	return new Map(Object.entries(e));
 }
@@ -1073,4 +1079,4 @@ n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { cl as LikeCounter, r as renewTickets };
+export { sl as LikeCounter, r as renewTickets };
