@@ -135,7 +135,7 @@ inBrowsers({ main: false, settings: withTickets }, () => {
     await site.click()
     await site.shows('♥1')
     await site.visit(renewal())
-    site.hold(/^GET .viewers.me.likes.ids=/)
+    site.hold(/^GET .viewers.me.likes.ids=.*after=/)
     await site.signIn()
     await eventually(total).toBe(2)
     await site.visit('')
