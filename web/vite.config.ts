@@ -30,15 +30,10 @@ const views: Plugin = {
   },
 }
 
-/** Stubs for Socket.IO's WebTransport, binary events and browsers without CORS. The page needs none of them, but the bundler cannot tell. */
+/** Stubs for Socket.IO's WebTransport and binary events. The page uses neither, but the bundler cannot tell. */
 const stubs: Record<string, string> = {
   'engine.io-client/build/esm/transports/webtransport.js': 'export class WT {}',
-  'engine.io-client/build/esm/contrib/has-cors.js': 'export const hasCORS = true',
-  'engine.io-parser/build/esm/encodePacket.browser.js': `import { PACKET_TYPES } from './commons.js'
-    export const encodePacket = ({ type, data }, _, done) => done(PACKET_TYPES[type] + (data || ''))
-    export function encodePacketToBinary() {}`,
-  'engine.io-parser/build/esm/decodePacket.browser.js': `import { ERROR_PACKET, PACKET_TYPES_REVERSE as types } from './commons.js'
-    export const decodePacket = (text) => (types[text[0]] ? { type: types[text[0]], data: text.slice(1) || undefined } : ERROR_PACKET)`,
+  'engine.io-parser/build/esm/contrib/base64-arraybuffer.js': 'export function decode() {}',
   'socket.io-parser/build/esm/is-binary.js': 'export const isBinary = () => false, hasBinary = isBinary',
   'socket.io-parser/build/esm/binary.js': 'export function deconstructPacket() {} export function reconstructPacket() {}',
 }

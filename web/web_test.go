@@ -55,7 +55,7 @@ func TestScriptIsSmall(t *testing.T) {
 			always += compressed(read(t, name))
 		}
 	}
-	if most := 127_000; always >= most {
+	if most := 128_000; always >= most {
 		t.Errorf("the scripts of every view are %d bytes compressed, want less than %d", always, most)
 	}
 	if most := 16_000; charts >= most {
