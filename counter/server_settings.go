@@ -38,8 +38,8 @@ var addressSettings = []struct{ name, pattern, expected string }{
 	{"LIKES_DATABASE_URL", `postgres(ql)?://.*|[a-z_]+ *=.*|(/[\w.@+-]+){2,}`,
 		"postgres://user:password@host/database, or the absolute path of a SQLite file, with no special characters"},
 	// The options become arguments in a shell, or in Compose.
-	{"LIKES_DATABASE_OPTIONS", `((--pairs|--psql|--group[= ][\w.-]+)( +|$))+`,
-		"some of --pairs, --psql and --group=NAME, with spaces between them"},
+	{"LIKES_DATABASE_OPTIONS", `((--pairs|--no-windows|--psql|--group[= ][\w.-]+)( +|$))+`,
+		"some of --pairs, --no-windows, --psql and --group=NAME, with spaces between them"},
 }
 
 func serverSettingsCommand(c *console) *cobra.Command {

@@ -48,7 +48,7 @@ func TestServerSettingsKeepAddressesAsTheyAre(t *testing.T) {
 	for _, line := range []string{
 		`LIKES_BACKUP_REMOTE="Store:Bucket/likes"`, `LIKES_BACKUP_REMOTE=":s3,secret_access_key=Hu/sh:bucket"`,
 		`LIKES_DATABASE_URL="postgres://ann:Hush@db/site?schema=counts"`, `LIKES_DATABASE_URL="/srv/Site/site.db"`,
-		`LIKES_DATABASE_URL="host=db password=Hush"`, `LIKES_DATABASE_OPTIONS="--pairs --psql --group=Reports"`,
+		`LIKES_DATABASE_URL="host=db password=Hush"`, `LIKES_DATABASE_OPTIONS="--pairs --no-windows --psql --group=Reports"`,
 	} {
 		if checked, messages, _ := checkServerFile(t, serverFile(t)+line); messages != "" || !strings.Contains(checked, line) {
 			t.Errorf("%s: got %s%s", line, messages, checked)

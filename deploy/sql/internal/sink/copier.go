@@ -113,6 +113,9 @@ func (s *sink) copyMirror(ctx context.Context, m *mirror, st *status) error {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
 	defer client.Close()
+	if s.windowless {
+		m.erase = nil // a table with that name is another program's
+	}
 	c := &copier{sink: s, mirror: m, status: st, client: client, batch: atOnce}
 	err = c.resume(ctx)
 	for err == nil && s.leads.Load() && s.refused.Load() == nil {

@@ -48,6 +48,9 @@ WHERE (SELECT count(*) FROM likes_offsets WHERE %s) <> %d;
 	return offsetsTable.withRows(sql, offsetsTable.columns(), partitionRows(next))
 }
 
+// writeNothing fails in a database that takes no writes.
+const writeNothing = "UPDATE likes_offsets SET next_offset = 0 WHERE false;\n"
+
 // rewindIfEmpty returns the SQL that makes an empty table likes start over, if that is wanted. Even if not, it fails
 // in a database that takes no writes. It deletes no offsets, because the role may lack that right. It selects a row
 // if counts will be copied a second time.

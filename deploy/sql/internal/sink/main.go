@@ -24,6 +24,7 @@ DATABASE_URL names the database:
 
 With --pairs, it also creates the table viewer_likes, which says who likes which video. It keeps that
 table up to date for as long as it exists.
+With --no-windows, it does not create the table likes. It keeps that table up to date too while it exists.
 With --psql, it starts psql for each transaction, instead of connecting to PostgreSQL itself.
 With --group=NAME, it joins that consumer group instead of likes-sql. Each database needs one of its own.
 With --csv TABLE, it only prints likes_totals or viewer_likes, as "counter import" reads them.
@@ -32,8 +33,8 @@ With --csv TABLE, it only prints likes_totals or viewer_likes, as "counter impor
 
 // options are those of the command line.
 type options struct {
-	pairs, psql bool
-	group, csv  string
+	pairs, noWindows, psql bool
+	group, csv             string
 }
 
 // Main runs the program counter-sql.
@@ -60,6 +61,8 @@ func takeOptions(args []string) (o options, others []string) {
 		switch {
 		case args[i] == "--pairs", args[i] == "-pairs":
 			o.pairs = true
+		case args[i] == "--no-windows":
+			o.noWindows = true
 		case args[i] == "--psql", args[i] == "-psql":
 			o.psql = true
 		case texts[name] != nil && value != "":
@@ -97,7 +100,7 @@ func (o options) run(ctx context.Context, p *process.Process) error {
 		db: db, log: p.Log, topics: p.Settings.Topics, group: p.Settings.Prefix + cmp.Or(o.group, groupName),
 		kafka:   append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...),
 		mirrors: []mirror{totals(p.Settings.Topics), pairs},
-		beat:    time.Second,
+		beat:    time.Second, windowsIfPresent: o.noWindows,
 		health:  p.Health, metrics: p.Registry, opened: p.Opened,
 	}
 	return s.follow(ctx)

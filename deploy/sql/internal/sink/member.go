@@ -162,6 +162,9 @@ func isDisconnected(failed kgo.FetchError) bool {
 }
 
 func (m *member) store(ctx context.Context, records []*kgo.Record) error {
+	if m.windowless {
+		records = nil // the transaction only shows that the database works
+	}
 	changes, err := statements(records, m.topics)
 	if err != nil {
 		return err

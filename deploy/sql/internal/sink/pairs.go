@@ -20,8 +20,9 @@ func viewerLikes(topic string) mirror {
 		topic: topic, origin: topic, table: pairsTable, tombstones: 7 * 24 * time.Hour / 2,
 		keys:   []column{{"viewer", "text"}, {"video", "text"}},
 		values: []column{{"liked_at", "timestamptz"}},
-		index:  &index{name: "viewer_likes_video", on: "viewer_likes (video)"},
-		row:    pairRow, settles: endsResize,
+		index: &index{name: "viewer_likes_video_liked_at", on: "viewer_likes (video, liked_at)", forRanges: true,
+			inColumnar: &index{name: "viewer_likes_video", on: "viewer_likes (video)"}},
+		row: pairRow, settles: endsResize,
 	}
 }
 

@@ -53,6 +53,11 @@ func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
 		for part := range parts {
 			p := partition{topic, part}
 			start, end := kept.starts[topic][part].Offset, kept.ends[topic][part].Offset
+			if m.windowless {
+				parts[part] = kgo.NewOffset().At(end)
+				m.moveTo(p, end)
+				continue
+			}
 			at, found := stored[p]
 			if found {
 				m.remember(map[partition]int64{p: at.next})
@@ -140,6 +145,9 @@ const gapReason = "the table lacks windows, because Kafka has deleted final coun
 
 // checkGap keeps the program unready for as long as the database has the note of a gap.
 func (s *sink) checkGap(ctx context.Context) error {
+	if s.windowless {
+		return nil
+	}
 	rows, err := s.db.transact(ctx, s.finals, verbatim(selectNote(gap)))
 	switch {
 	case err != nil:

@@ -137,7 +137,10 @@ func (db *database) hideFiles(log *slog.Logger) {
 // createIndex creates an index if it is missing. Copying needs none, so a role that may not create it only warns.
 func (db *database) createIndex(ctx context.Context, st *status, i index) error {
 	if i.forRanges && db.columnar {
-		return nil
+		if i.inColumnar == nil {
+			return nil
+		}
+		i = *i.inColumnar
 	}
 	// In PostgreSQL, only the table's owner may even say CREATE INDEX IF NOT EXISTS.
 	found, err := db.transact(ctx, st, verbatim(fmt.Sprintf(db.index, quote(i.name))))

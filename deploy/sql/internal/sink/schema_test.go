@@ -144,7 +144,7 @@ func TestRoleThatOnlyWritesRows(t *testing.T) {
 			copies(role, false)
 			mustRun(t, owner, "TRUNCATE likes, likes_totals, viewer_likes; REVOKE DELETE ON likes_offsets FROM counter;")
 			copies(role, true)
-			mustRun(t, owner, "DROP INDEX viewer_likes_video;")
+			mustRun(t, owner, "DROP INDEX viewer_likes_video_liked_at;")
 			copies(role, true)
 			copies(owner, false)
 

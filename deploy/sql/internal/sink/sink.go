@@ -65,6 +65,11 @@ type sink struct {
 	metrics prometheus.Registerer
 	opened  func() // is called once health has all checks
 
+	windowsIfPresent bool // the table likes is not created, but kept up to date if it exists at the start
+	// windowless says that there is no table likes. The instance is still a member of the group, which chooses who writes
+	// the mirrors. But it stores no offsets, so that it moves none past the counts that another instance's table needs.
+	windowless bool
+
 	finals  *status     // of the table likes
 	leads   atomic.Bool // whether it is this instance that writes the mirrors
 	release func()      // ends the client of [database.keepOpen]; nil if there is none
@@ -183,7 +188,11 @@ func (s *sink) prepare(ctx context.Context) error {
 		}
 	}
 	// Rewinding makes the other instances fail and prepare. If they rewound too, that would never end.
-	rewound, err := s.db.createTables(ctx, s.finals, missing, rewindIfEmpty(!s.filling))
+	rewind := rewindIfEmpty(!s.filling)
+	if s.windowless {
+		rewind = writeNothing
+	}
+	rewound, err := s.db.createTables(ctx, s.finals, missing, rewind)
 	if err != nil {
 		return err
 	}
@@ -202,7 +211,18 @@ func (s *sink) prepare(ctx context.Context) error {
 // inspect returns the missing tables of final counts. It fails if ids would be garbled, or if a table is another
 // program's.
 func (s *sink) inspect(ctx context.Context) (missing []layout, err error) {
-	missing, err = s.db.missingTables(ctx, s.finals, likesTable, offsetsTable, timesTable)
+	if s.windowsIfPresent && !s.filling {
+		present, err := s.db.ownTables(ctx, s.finals, likesTable)
+		if err != nil {
+			return nil, err
+		}
+		s.windowless = len(present) == 0
+	}
+	ofFinals := []layout{likesTable, offsetsTable, timesTable}
+	if s.windowless {
+		ofFinals = ofFinals[1:]
+	}
+	missing, err = s.db.missingTables(ctx, s.finals, ofFinals...)
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +245,10 @@ func (s *sink) settleIn(ctx context.Context) error {
 	if err := s.db.shareOldTables(ctx, s.finals); err != nil {
 		return fmt.Errorf("let dumps read the tables: %w", err)
 	}
-	if err := s.db.createIndex(ctx, s.finals, windowIndex); err != nil {
-		return err
+	if !s.windowless {
+		if err := s.db.createIndex(ctx, s.finals, windowIndex); err != nil {
+			return err
+		}
 	}
 	s.filling = true
 	s.db.mustExist.Store(s.db.hasFile())

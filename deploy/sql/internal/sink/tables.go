@@ -56,8 +56,9 @@ func tableNames() string {
 
 // index describes an index that only users' queries need.
 type index struct {
-	name, on  string
-	forRanges bool
+	name, on   string
+	forRanges  bool   // a columnar database does not need it
+	inColumnar *index // takes its place there, if it is not nil
 }
 
 // windowIndex serves the queries for all videos of a time, since the primary key begins with the video.

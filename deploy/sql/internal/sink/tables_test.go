@@ -90,7 +90,8 @@ func TestOrderWithinTransaction(t *testing.T) {
 	}
 }
 
-// The manual's queries work on a copy that a release has made, and read neither all windows nor all totals for a join.
+// The manual's queries work on a copy that a release has made, and read neither all windows, nor all totals for a
+// join, nor all viewers of a video.
 func TestQueriesOfTheManual(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
@@ -104,7 +105,8 @@ INSERT INTO posts WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n
 INSERT INTO likes_totals SELECT id, id, 1 FROM posts;
 INSERT INTO likes (video, size, window_start) SELECT id, '10min', '2026-12-01 12:00:00.000Z' FROM posts;
 INSERT INTO likes (video, size, window_start) VALUES ('cat', '10min', '2026-12-01 12:10:00.000Z');
-INSERT INTO viewer_likes (viewer, video) VALUES ('ann', 'cat');
+INSERT INTO viewer_likes (viewer, video, liked_at) SELECT id, 'cat', '2026-12-01 12:00:00.000Z' FROM posts;
+CREATE INDEX viewer_likes_video ON viewer_likes (video);
 `
 	explain := map[string]string{
 		"sqlite":   "EXPLAIN QUERY PLAN ",
@@ -115,9 +117,11 @@ INSERT INTO viewer_likes (viewer, video) VALUES ('ann', 'cat');
 			db := mustOpen(t, start(t))
 			mustRun(t, db, firstRelease+laterReleases+rows)
 			mustPrepare(t, db)
-			m := totals(likes.DefaultTopics())
-			if _, err := m.load(t.Context(), db, unwatched()); err != nil {
-				t.Fatal(err)
+			m, ofPairs := totals(likes.DefaultTopics()), viewerLikes("")
+			for _, each := range []*mirror{&m, &ofPairs} {
+				if _, err := each.load(t.Context(), db, unwatched()); err != nil {
+					t.Fatal(err)
+				}
 			}
 			mustRun(t, db, indented(section(t, "Totals")))
 			var plans string
@@ -128,6 +132,9 @@ INSERT INTO viewer_likes (viewer, video) VALUES ('ann', 'cat');
 				}
 				plan := fmt.Sprintln(mustRun(t, db, explain[name]+query[1]))
 				plans += plan
+				if explain[name] != "" && strings.Contains(query[1], "FROM viewer_likes") && sorts.MatchString(plan) {
+					t.Errorf("the newest viewers are found by reading all of a video's:\n%s", plan)
+				}
 				if explain[name] == "" || !strings.Contains(query[1], "ORDER BY likes_totals.total") {
 					continue
 				}
