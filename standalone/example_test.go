@@ -60,17 +60,17 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		settings, prepare string
 		examples          int
 	}{
-		"trial":  {"", "", 24},
+		"trial":  {"", "", 25},
 		"plain":  {"COUNTER_TRIAL=", "", 13},
 		"single": {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
-		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 24},
+		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 25},
 		"tokens": {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"tickets": {"COUNTER_ANONYMOUS=single COUNTER_VIEWERS=off COUNTER_TICKET_FOR=likes COUNTER_TICKET_SECRET=" +
-			strings.Repeat("t", 32) + keys, "KEY=" + key, 20},
+			strings.Repeat("t", 32) + keys, "KEY=" + key, 21},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
-			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 20},
+			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 21},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -96,12 +96,8 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, video aut
 	if err := g.cfg.keeps(window.Unit != 0); err != nil {
 		return err
 	}
-	zone, err := query.Single(q, "tz", time.UTC, query.ParseZone)
-	if err != nil {
-		return err
-	}
 	state, now := historyOf(g.feed.Status())
-	from, to, err := g.period(q, window, zone, now)
+	chart, err := g.chartOf(q, window, now)
 	if err != nil {
 		return err
 	}
@@ -109,18 +105,17 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, video aut
 	if err != nil {
 		return err
 	}
-	of, err := sectionOf(q)
+	of, err := g.summedSection(q)
 	if err != nil {
 		return err
 	}
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	chart := history.Chart{From: from, To: to, Unit: window.Unit, Window: window.Index, Zone: zone}
 	var h history.Series
 	if !of.IsAll() {
 		var section ranker.Ranking
-		if section, state, err = g.awaitSection(r, ranker.ChartOf(of, chart)); err != nil {
+		if section, state, err = g.awaitSection(w, r, ranker.ChartOf(of, chart)); err != nil {
 			return err
 		}
 		h = section.Chart
@@ -169,6 +164,16 @@ func (c *Config) keeps(sums bool) error {
 // errBackward refuses a period that does not end after it begins.
 var errBackward = query.BadRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
 	"a date alone means the beginning of that day in UTC, or in the zone 'tz'")
+
+// chartOf returns the chart of a window that a query asks for with "tz", "from" and "to".
+func (g *gateway) chartOf(q query.Args, w query.Window, now time.Time) (history.Chart, error) {
+	zone, err := query.Single(q, "tz", time.UTC, query.ParseZone)
+	if err != nil {
+		return history.Chart{}, err
+	}
+	from, to, err := g.period(q, w, zone, now)
+	return history.Chart{From: from, To: to, Unit: w.Unit, Window: w.Index, Zone: zone}, err
+}
 
 // period returns the period that a query asks for. Without the parameter "to", the period ends at the given time.
 // Without the parameter "from", the period begins defaultHistory windows before its end.
@@ -279,6 +284,10 @@ type periodSum struct {
 	response.Freshness
 }
 
+func periodSumOf(s history.Sum, fresh response.Freshness) periodSum {
+	return periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
+}
+
 // sumPeriod returns the period of a sum or a ranking, which by default reaches from 1970 to now.
 func sumPeriod(q query.Args, zone *time.Location, now time.Time) (from, to time.Time, err error) {
 	if from, err = query.Single(q, "from", time.Unix(0, 0).UTC(), query.InstantIn(zone)); err != nil {
@@ -308,7 +317,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, video auth.Ad
 	if err != nil {
 		return err
 	}
-	of, err := sectionOf(q)
+	of, err := g.summedSection(q)
 	if err != nil {
 		return err
 	}
@@ -322,7 +331,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, video auth.Ad
 		}
 		selection := history.Selection{From: from, To: to, Section: of, Widen: true}.In(zone)
 		var section ranker.Ranking
-		if section, state, err = g.awaitSection(r, ranker.SumOf(selection)); err != nil {
+		if section, state, err = g.awaitSection(w, r, ranker.SumOf(selection)); err != nil {
 			return err
 		}
 		s = section.Sum()
@@ -331,7 +340,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, video auth.Ad
 	}
 	fresh := response.FreshnessOf(state)
 	fresh.SetHeaders(w.Header())
-	sum := periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
+	sum := periodSumOf(s, fresh)
 	if id == site {
 		return response.WriteCounts(w, r, respond.Encode(siteSum{of.Prefix, sum}), fresh)
 	}

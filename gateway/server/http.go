@@ -38,7 +38,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// request on the connection sets a new deadline.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
 	if r.ContentLength != 0 {
-		w.Header().Set("Connection", "close") // keeps net/http from reading the body, which no resource uses
+		w.Header().Set("Connection", "close") // keeps net/http from reading a body that is not used
 	}
 	begin := time.Now()
 	answer := &respond.Recorder{ResponseWriter: w, Code: http.StatusOK}
@@ -85,6 +85,7 @@ type resource struct {
 	stream  bool   // the client decides how long a request takes
 	private bool   // the answer is for one caller, even if it is an error
 	script  bool   // any page may load it
+	posted  bool   // it takes only POST, with a body
 	hint    string // is appended to the error message if the request's method is not allowed
 }
 
@@ -117,11 +118,14 @@ func (g *gateway) resource(r *http.Request) resource {
 	}
 	if route, id := routeOf(path); route != nil {
 		guarded := route.listing && g.verifier.GuardsRankings(g.cfg.Listings, r)
-		serve := func(w http.ResponseWriter, r *http.Request) error {
-			if guarded {
-				if err := g.verifier.PermitListing(g.cfg.Listings, r); err != nil {
-					return err
-				}
+		serve := func(w http.ResponseWriter, r *http.Request) (err error) {
+			if route.ownerOnly {
+				err = g.permitOwner(r)
+			} else if guarded {
+				err = g.verifier.PermitListing(g.cfg.Listings, r)
+			}
+			if err != nil {
+				return err
 			}
 			q, err := route.parse(w.Header(), r, id)
 			if err != nil {
@@ -129,7 +133,8 @@ func (g *gateway) resource(r *http.Request) resource {
 			}
 			return route.serve(g, w, r, id, q)
 		}
-		found := resource{name: route.name, stream: route.stream, serve: serve, private: guarded}
+		found := resource{name: route.name, stream: route.stream, serve: serve, private: guarded || route.ownerOnly,
+			posted: route.body != nil}
 		if route.name == "likes" {
 			found.hint = "; likes are sent to the API, POST " + g.apiURL(r) + "/videos/{id}/likes"
 		}
@@ -143,7 +148,7 @@ func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 	api := g.apiURL(r)
 	var paths []string
 	for _, route := range routes {
-		paths = append(paths, "GET "+route.path)
+		paths = append(paths, route.method()+" "+route.path)
 	}
 	return respond.NewError(http.StatusNotFound, "no such resource: there are "+strings.Join(paths, ", ")+
 		", explained at "+baseURL(r)+"/docs; "+
@@ -184,6 +189,9 @@ func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
 // methods returns the methods that the resource takes. A stream also takes POST, which a site's service worker leaves
 // alone. A worker that caches the answer to a GET keeps the stream open after its page is gone.
 func (res resource) methods() string {
+	if res.posted {
+		return "OPTIONS, POST"
+	}
 	if res.stream {
 		return "GET, HEAD, OPTIONS, POST"
 	}
@@ -192,7 +200,9 @@ func (res resource) methods() string {
 
 func (g *gateway) dispatch(w http.ResponseWriter, r *http.Request, found resource) error {
 	switch {
-	case r.Method == http.MethodGet, r.Method == http.MethodHead:
+	case (r.Method == http.MethodGet || r.Method == http.MethodHead) && !found.posted:
+		return found.serve(w, r)
+	case r.Method == http.MethodPost && found.posted:
 		return found.serve(w, r)
 	case r.Method == http.MethodPost && found.stream:
 		if err := checkNoBody(r); err != nil {

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"net/http"
 	"os"
 	"regexp"
 	"slices"
@@ -258,7 +257,7 @@ func routesPage(t *testing.T) string {
 	}
 	m.paragraph("## The gateway")
 	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
-		r := reference.Request{Method: http.MethodGet, Path: route.path}
+		r := route.request()
 		if route.example != nil {
 			r.Answer = string(respond.Encode(route.example))
 		} else if route.stream {

@@ -1,12 +1,14 @@
 package server
 
 import (
+	"encoding/json"
 	"maps"
 	"net/http"
 	"reflect"
 	"strings"
 	"time"
 
+	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/reference"
 	"distributed-counter/internal/http/respond"
@@ -102,7 +104,7 @@ func gatewayPaths() object {
 		if !route.stream {
 			counts["headers"] = freshnessHeaders
 		}
-		if !route.stream && route.name != "totals" {
+		if !route.stream && route.name != "totals" && route.body == nil {
 			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
 				"headers": freshnessHeaders}
 		}
@@ -117,23 +119,32 @@ func gatewayPaths() object {
 			responses["429"] = object{"content": errorContent,
 				"description": "This address is waiting for too many different rankings and sections: try again later."}
 		}
-		get := object{"operationId": route.name, "summary": route.summary,
+		operation := object{"operationId": route.name, "summary": route.summary,
 			"parameters": parameters, "responses": responses}
 		if route.stream {
-			get["description"] = postedText // an operation of its own would only double the methods of generated clients
+			operation["description"] = postedText // an operation of its own would only double the methods of generated clients
 		}
 		if route.listing {
-			get["security"] = []object{{}, {"serverKey": []string{}}}
+			operation["security"] = []object{{}, {"serverKey": []string{}}}
 			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
 			responses["403"] = object{"description": "COUNTER_LISTINGS demands a key, and a viewer's token is no server key.",
 				"content": errorContent}
 		}
 		if route.takesTickets() {
-			get["security"] = []object{{}, {"serverKey": []string{}}}
+			operation["security"] = []object{{}, {"serverKey": []string{}}}
 			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
 			responses["403"] = object{"description": ticketRefusalText, "content": errorContent}
 		}
-		paths[route.path] = object{"get": get}
+		if route.ownerOnly {
+			operation["security"] = []object{{"serverKey": []string{}}}
+			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
+			responses["403"] = object{"description": "A viewer's token is no key.", "content": errorContent}
+		}
+		if route.body != nil {
+			operation["requestBody"] = route.requestBody()
+			responses["413"] = object{"description": "The list is too long: send it in parts.", "content": errorContent}
+		}
+		paths[route.path] = object{strings.ToLower(route.method()): operation}
 	}
 	paths[viewerRoute.path] = object{"get": viewerOperation(errorContent)}
 	for _, route := range ownRoutes {
@@ -180,14 +191,32 @@ func viewerOperation(errorContent map[string]any) map[string]any {
 // queryParameters describes the parameters of the route's query.
 func (r route) queryParameters() (all []any) {
 	for _, p := range r.query {
-		schema := schemaOf(reflect.TypeOf(p.Example))
-		if p.Values != nil {
-			schema["enum"] = p.Values
-		}
 		all = append(all, map[string]any{"name": p.Name, "in": "query", "style": "form", "explode": true,
-			"example": p.Example, "description": p.Text, "schema": schema})
+			"example": p.Example, "description": p.Text, "schema": schemaOfParameter(p)})
 	}
 	return all
+}
+
+func schemaOfParameter(p query.Parameter) object {
+	schema := schemaOf(reflect.TypeOf(p.Example))
+	if p.Values != nil {
+		schema["enum"] = p.Values
+	}
+	return schema
+}
+
+// requestBody describes the members of the route's body.
+func (r route) requestBody() object {
+	properties := make(object)
+	for _, p := range r.body {
+		schema := schemaOfParameter(p)
+		schema["description"] = p.Text
+		properties[p.Name] = schema
+	}
+	schema := object{"type": "object", "properties": properties, "required": []string{query.ListMember},
+		"additionalProperties": false}
+	return object{"required": true,
+		"content": object{"application/json": object{"schema": schema, "example": json.RawMessage(r.exampleBody())}}}
 }
 
 // content describes the body of the route's 200 response, for each media type.

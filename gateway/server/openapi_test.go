@@ -51,7 +51,7 @@ func TestEachServerHasADocument(t *testing.T) {
 }
 
 // smallInteger matches the places of integers without a maximum that are no counts of likes.
-var smallInteger = regexp.MustCompile(`/(parameters|headers|problem)/|/(status|stored|rooms|max_rooms|every)$`)
+var smallInteger = regexp.MustCompile(`/(parameters|headers|problem)/|/(status|stored|rooms|max_rooms|every|limit)$`)
 
 // A generated client gives an integer 32 bits, unless it has the format int64.
 func TestCountsInDocumentsHave64Bits(t *testing.T) {

@@ -13,6 +13,9 @@ import (
 // parse returns the arguments of a request, whose path has the given segment for {id}. What the route does not take is
 // refused if it would change a figure, and otherwise gets a warning in the headers.
 func (r *route) parse(h http.Header, from *http.Request, segment string) (query.Args, error) {
+	if r.body != nil {
+		return nil, checkPosted(from)
+	}
 	if from.ContentLength > int64(len("null")) { // some libraries send that, or {}, in place of no body
 		return nil, query.BadRequest("this route takes no body: put its parameters into the URL")
 	}
@@ -38,6 +41,17 @@ func (r *route) parse(h http.Header, from *http.Request, segment string) (query.
 			name, strings.Join(names, ", "), remedy)
 	}
 	return q, nil
+}
+
+// checkPosted refuses a request that says outside its body what it wants.
+func checkPosted(r *http.Request) error {
+	for name := range respond.UnknownParameters(r.URL.RawQuery) {
+		return query.BadRequest("there is no parameter '%.40s': this route takes all that it needs from its body", name)
+	}
+	if method := r.Header.Get("X-HTTP-Method-Override"); method != "" && !strings.EqualFold(method, r.Method) {
+		return query.BadRequest("the header X-HTTP-Method-Override asks for %.10s, but this route takes only POST", method)
+	}
+	return nil
 }
 
 // selecting has the names with which any route selects what it counts, and where each of them works.

@@ -38,12 +38,12 @@ func (g *gateway) writingRequests(from *http.Request, api string) []page.Request
 func (g *gateway) readingRequests(from *http.Request, base string) ([]page.Request, error) {
 	var all []page.Request
 	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
-		shown := page.Request{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
-			Curl: g.example(from, base, reference.Request{Method: http.MethodGet, Path: route.path}, route)}
+		shown := page.Request{Method: route.method(), Path: route.path, Summary: route.summary, Example: route.sample,
+			Curl: g.example(from, base, route.request(), route)}
 		if shown.Curl == "" {
 			continue
 		}
-		for _, p := range route.query {
+		for _, p := range slices.Concat(route.query, route.body) {
 			shown.Parameters = append(shown.Parameters, reference.Parameter{Name: p.Name, Text: p.Text})
 		}
 		if route.example != nil {
@@ -56,6 +56,11 @@ func (g *gateway) readingRequests(from *http.Request, base string) ([]page.Reque
 		all = append(all, shown)
 	}
 	return all, nil
+}
+
+// request returns the method and the path of a route, with an example of its body.
+func (r *route) request() reference.Request {
+	return reference.Request{Method: r.method(), Path: r.path, Body: r.exampleBody()}
 }
 
 // example returns the curl command for a request of the reference, with the credentials and the video that the
@@ -118,6 +123,10 @@ func (g *gateway) credentialFor(from *http.Request, r reference.Request, of rout
 		}
 	case of.needsHistory() && g.cfg.HistoryBytes <= 0:
 		return "", false
+	case of.ownerOnly:
+		if !g.verifier.GuardsRankings(auth.AutoListings, from) && g.cfg.Listings != auth.Private {
+			return "", true
+		}
 	case of.listing && g.verifier.GuardsRankings(g.cfg.Listings, from):
 	case r.Path == "/videos/metadata" && g.cfg.Listings == auth.Private:
 	case of.takesTickets() && g.verifier.Guards(auth.Read):

@@ -28,6 +28,10 @@ type route struct {
 	stream  bool   // whether the response goes on until the client disconnects
 	listing bool   // whether the response covers videos that the request did not name
 	strict  bool   // whether an unknown parameter gets 400, since it may be meant to select what is added up
+	// body has the members of the request's JSON, if the route takes POST. Such a route has no query.
+	body []query.Parameter
+	// ownerOnly says that the route needs a key, whatever COUNTER_LISTINGS is.
+	ownerOnly bool
 	// hasWindows says that the response has the counts of each window of minutes.
 	hasWindows bool
 	serve      handler
@@ -122,6 +126,17 @@ var (
 	sectionParameters = []query.Parameter{{Name: "prefix", Example: "recipes/",
 		Text: "Adds up only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
 			"vertical bar. The response repeats it."}, listedParameter}
+	statisticsMembers = []query.Parameter{
+		{Name: query.ListMember, Example: []string{"cat", "dog"},
+			Text: "The ids, from none to 20,000. This member is required. An id that is repeated counts once."},
+		{Name: "from", Example: "2026-12-01",
+			Text: "The beginning of the period: a date, which means 00:00 in 'tz', or an instant with its offset. " +
+				"The default is 60 windows before the end. A period has at most 1,500 windows."},
+		{Name: "to", Example: "2027-01-01", Text: toParameter.Text},
+		zoneParameter,
+		{Name: "window", Example: "1d", Values: []any{"1h", "1d"},
+			Text: "The length of the chart's windows. The default is 1d."},
+		{Name: "limit", Example: 5, Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 	streamParameters = []query.Parameter{{Name: "heartbeat", Example: 1, Values: []any{0, 1},
 		Synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
@@ -206,6 +221,17 @@ var routes = []route{
 		example: siteSum{periodSum: exampleSum},
 	},
 	{
+		path: "/statistics", name: "statistics", serve: (*gateway).serveStatistics, ownerOnly: true,
+		summary: "The figures of a list of videos, as for a creator's page. It needs a server key or a read-only key. " +
+			"'total' has their likes of all time, imported ones included. The rest is about the final counts in a period, " +
+			"which is widened to whole windows: 'likes' and 'unlikes' are their sums, 'counts' is their history, " +
+			"and 'videos' is their ranking.",
+		body: statisticsMembers,
+		example: statisticsAnswer{Total: 3461, Window: "1d", periodSum: exampleMonth,
+			Counts: []siteCount{{Count: 340, Unlikes: 2, Start: exampleMonth.From, End: exampleMonth.From.AddDate(0, 0, 1)}},
+			Videos: []rankedVideo{{ID: "cat", Count: 340, Unlikes: 2, Total: 3461}}},
+	},
+	{
 		path: "/videos/{id}/badge.svg", name: "badge", serve: (*gateway).serveBadge,
 		summary: "The total of a video as a small picture, for web pages and READMEs. It may be up to ten seconds old. " +
 			"While counts are stale, it is gray, and its text states how old the total is.",
@@ -270,6 +296,26 @@ var ownRoutes = []route{
 	},
 }
 
+// method returns the method with which the reference lists the route.
+func (r *route) method() string {
+	if r.body != nil {
+		return http.MethodPost
+	}
+	return http.MethodGet
+}
+
+// exampleBody returns a body with the example of each member, or "" if the route takes none.
+func (r *route) exampleBody() string {
+	if r.body == nil {
+		return ""
+	}
+	var members []string
+	for _, p := range r.body {
+		members = append(members, `"`+p.Name+`":`+string(respond.Encode(p.Example)))
+	}
+	return "{" + strings.Join(members, ",") + "}"
+}
+
 // takesTickets reports whether the route reads the counts of named videos.
 func (r *route) takesTickets() bool {
 	return slices.ContainsFunc(r.query, func(p query.Parameter) bool { return p.Name == "ticket" })
@@ -277,7 +323,8 @@ func (r *route) takesTickets() bool {
 
 // needsHistory reports whether the route answers 404 in a gateway that keeps no history.
 func (r *route) needsHistory() bool {
-	return strings.HasSuffix(r.path, "/likes/history") || strings.HasSuffix(r.path, "/likes/sum")
+	return strings.HasSuffix(r.path, "/likes/history") || strings.HasSuffix(r.path, "/likes/sum") ||
+		r.name == "statistics"
 }
 
 // routeOf returns the route of a path, and the segment that stands for the id. Both path and segment are still
@@ -310,6 +357,8 @@ var (
 		CompleteSince: time.Unix(0, 0).UTC(),
 		Counts:        []likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}}}
 	exampleSum = periodSum{From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
+		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, Freshness: exampleFreshness}
+	exampleMonth = periodSum{From: time.Date(2026, 11, 30, 23, 0, 0, 0, time.UTC), To: time.Date(2026, 12, 31, 23, 0, 0, 0, time.UTC),
 		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, Freshness: exampleFreshness}
 	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, Freshness: exampleFreshness}
 )

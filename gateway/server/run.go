@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"runtime"
 	"slices"
 	"time"
 
@@ -54,6 +55,7 @@ type gateway struct {
 	customRanker *ranker.Ranker
 	// sectionRanker serves the sums and charts of sections, which can take much longer than a ranking.
 	sectionRanker *ranker.Ranker
+	lanes         *ranker.Lanes   // for the lists of callers with a key
 	stopping      <-chan struct{} // closed when the gateway stops
 }
 
@@ -165,6 +167,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	rankings.Bounded = true
 	g.customRanker = ranker.New(rankings)
 	g.sectionRanker = ranker.New(rankings)
+	g.lanes = ranker.NewLanes(max(runtime.GOMAXPROCS(0)/4, 1), rankingPatience) // its four lanes may fill the cores
 	g.metrics = newMetrics(cfg.Metrics, g)
 	return g, nil
 }

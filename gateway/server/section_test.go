@@ -38,14 +38,16 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 			"sum?PREFIX=news%3A":                            "news: 8 []",
 			"sum?id=food/pie&id=news:1&id=food/pie&id=none": " 20 []",
 			"sum?id[]=food/pie&id=&" + june:                 " 2 []",
-			"sum?id=food/pie,news:1":                        " 0 []",
+			"sum?id=&id=food/pie,news:1":                    " 0 []",
+			"sum?id=never,liked":                            " 0 []",
+			"sum?id=foodie&prefix=":                         " 9 []",
 			"sum?id=food/pie&id=news:1&prefix=news:":        "news: 8 []",
 			"sum?id=":                                       " 0 []",
 			"history?id=":                                   " 0 []",
 			"history?id=food/pie&id=foodie&window=1d&tz=Europe/Berlin&" + june:                      " 0 [{3} {11}]",
 			"sum?" + strings.Repeat("id=93f98662-8907-4f43-bb4c-280501481046&", 2500) + "id=foodie": " 9 []",
 			"sum?prefix=Food/":                                        "Food/ 0 []",
-			"sum?prefix=":                                             " 33 []",
+			"sum?":                                             " 33 []",
 			"sum?prefix=food/&" + june:                                "food/ 6 []",
 			"sum?prefix=food/&tz=Europe/Berlin&" + june:               "food/ 9 []",
 			"history?prefix=food/":                                    "food/ 0 [{7}]",
@@ -71,14 +73,25 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 		if name := resp.Header.Get("Content-Disposition"); body != want || !strings.HasSuffix(name, "=likes-section-food-1d.csv") {
 			t.Errorf("as CSV: got %q in %s, want %q", body, name, want)
 		}
-		for query, want := range map[string]string{"ids=a,b": "use 'id'", "id=a&id=%01": "control"} {
+		for query, want := range map[string]string{
+			"ids=a,b": "use 'id'", "id=a&id=%01": "control",
+			"id=food/pie,news:1": "repeat the parameter", "id=%2Cnone%2C+foodie": "repeat the parameter",
+		} {
 			for _, path := range []string{"/likes/sum?", "/likes/history?", "/videos/trending?window=1d&"} {
 				if resp, body := g.get("GET", path+query); resp.StatusCode != 400 || !strings.Contains(body, want) {
 					t.Errorf("%s: got %d %s, want 400 with %q", path+query, resp.StatusCode, body, want)
 				}
 			}
 		}
-		for _, prefix := range []string{"food", "food-", "%01/", "a/&prefix=b/", strings.Repeat("a", 2000) + "/"} {
+		if resp, body := g.get("GET", "/videos/trending?window=1d&prefix="); resp.StatusCode != 200 || resp.Header.Get("Warning") == "" {
+			t.Errorf("a ranking with an empty prefix: got %d %s, want 200 with a warning", resp.StatusCode, body)
+		}
+		w.running("food/pie,news:1", 1, 1)
+		time.Sleep(time.Second)
+		if resp, body := g.get("GET", "/likes/sum?id=food/pie,news:1"); resp.StatusCode != 200 {
+			t.Errorf("a liked id with a comma: got %d %s", resp.StatusCode, body)
+		}
+		for _, prefix := range []string{"", "food", "food-", "%01/", "a/&prefix=b/", strings.Repeat("a", 2000) + "/"} {
 			for _, path := range []string{"/likes/sum?prefix=", "/likes/history?prefix="} {
 				if resp, body := g.get("GET", path+prefix); resp.StatusCode != 400 || !strings.Contains(body, "prefix: ") {
 					t.Errorf("%.40s: got %d %s, want 400", path+prefix, resp.StatusCode, body)

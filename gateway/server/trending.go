@@ -76,19 +76,24 @@ var errNotRanked = respond.NewError(http.StatusServiceUnavailable,
 // trending returns at once the response to a query, from what is known. Rankings that need a scan and are
 // outdated are computed in the turns of the clients with the given addresses.
 func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingAnswer, error) {
+	rankings := g.ranker
+	if q.custom() {
+		rankings = g.customRanker
+	}
+	return g.trendingFrom(q, func(of ranker.Query) ranker.Result { return rankings.Get(of, clients) })
+}
+
+// trendingFrom returns the response to a query. The function 'get' gives it the rankings that need a scan.
+func (g *gateway) trendingFrom(q trendingQuery, get func(ranker.Query) ranker.Result) (trendingAnswer, error) {
 	present := g.feed.Status()
 	state := present.Counts
 	answer, at := trendingAnswer{Window: q.window.Name, Freshness: response.FreshnessOf(state)}, moment(state)
 	var last, now ranking
 	var err error
 	answer.Prefix = q.section.Prefix
-	rankings := g.ranker
-	if q.custom() {
-		rankings = g.customRanker
-	}
 	switch {
 	case q.dated():
-		now, err = answer.include(rankings.Get(q.between(q.from, q.to), clients), present, q.limit)
+		now, err = answer.include(get(q.between(q.from, q.to)), present, q.limit)
 		answer.From = &now.Start
 		answer.To = &now.End
 	case q.window == query.AllTime:
@@ -99,7 +104,7 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 		if q.section.IsAll() {
 			videos = g.feed.Counts().AllTime()
 		} else {
-			videos, err = answer.includeTotals(rankings.Get(ranker.TotalsOf(q.section), clients), present)
+			videos, err = answer.includeTotals(get(ranker.TotalsOf(q.section)), present)
 		}
 		now = newRanking(counts.Ranking{Start: epoch, End: end, Videos: videos}, q.limit)
 	case q.window.Unit == 0:
@@ -109,11 +114,11 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 		start, end := q.window.Unit.Around(at, q.zone)
 		var errLast error
 		if q.of != "last" {
-			now, err = answer.include(rankings.Get(q.between(start, end), clients), present, q.limit)
+			now, err = answer.include(get(q.between(start, end)), present, q.limit)
 		}
 		if q.of != "now" {
 			start, end = q.window.Unit.Around(start.Add(-time.Millisecond), q.zone)
-			last, errLast = answer.include(rankings.Get(q.between(start, end), clients), present, q.limit)
+			last, errLast = answer.include(get(q.between(start, end)), present, q.limit)
 		}
 		err = cmp.Or(err, errLast)
 	}
@@ -240,7 +245,15 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	answer, err := g.awaitTrending(r, asked, rankingPatience)
+	if hasEmptyPrefix(q, asked.section) {
+		respond.Warn(w.Header(), emptyPrefix)
+	}
+	var answer trendingAnswer
+	if g.isOwnList(r, asked.section) {
+		answer, err = g.trendingFrom(asked, func(of ranker.Query) ranker.Result { return g.computeNow(w, r, of) })
+	} else {
+		answer, err = g.awaitTrending(r, asked, rankingPatience)
+	}
 	if err != nil {
 		return err
 	}

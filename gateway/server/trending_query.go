@@ -57,7 +57,7 @@ func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 	if t.limit, err = query.Single(q, "limit", defaultLimit, parseLimit); err != nil {
 		return t, err
 	}
-	if t.section, err = sectionOf(q); err != nil {
+	if t.section, err = g.sectionOf(q); err != nil {
 		return t, err
 	}
 	t.of, err = query.Single(q, "of", "now", parseOf)

@@ -50,6 +50,9 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 	if err != nil {
 		return err
 	}
+	if hasEmptyPrefix(q, asked.section) {
+		respond.Warn(w.Header(), emptyPrefix)
+	}
 	return g.stream(w, r, q, func(f *followers.Follower) (leave func()) {
 		if caughtUp(g.feed) == nil {
 			// Without a fresh ranking to begin with, a short wait usually saves the time until the next update.

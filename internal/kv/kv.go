@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"distributed-counter/likes"
 )
 
 // Store is a gateway's folder: its rows, and the copies of its history. Its counts are a copy of what is in Kafka, but
@@ -43,6 +45,9 @@ type Rows interface {
 	// Scan calls use with the rows of one moment whose keys lie in [begin, end), in the order of their keys. The
 	// arguments are valid only during the call. The function may call Get.
 	Scan(begin, end []byte, use func(key, value []byte)) error
+	// Pick is like Scan, for the keys that are a prefix and one of the ids, which must ascend. It calls use with the
+	// index of each id that has a row. A long list costs far less than a Get for each id.
+	Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error
 	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
 	// in part. If a call is undone, all later calls are undone, too.
 	//

@@ -43,6 +43,7 @@ var strangersMay = map[string]bool{
 	"gateway GET /videos/trending/stream":  false,
 	"gateway GET /likes/history":           false,
 	"gateway GET /likes/sum":               false,
+	"gateway POST /statistics":             false,
 	"gateway GET /viewers/{}/likes":        false,
 }
 
@@ -101,7 +102,7 @@ func TestExplicitSettingsOpenTheDoor(t *testing.T) {
 	at, _ := startInMemory(t, small(t, t.TempDir(), "COUNTER_ANONYMOUS=open", "COUNTER_LISTINGS=public"))
 	eventually(t, "GET", at.Page+"/videos/cat/likes", 200)
 	for route := range strangersMay {
-		closed := strings.HasSuffix(route, "/guests") || strings.HasSuffix(route, "/erasures")
+		closed := strings.HasSuffix(route, "/guests") || strings.HasSuffix(route, "/erasures") || strings.HasSuffix(route, "/statistics")
 		if got, answer := knock(t, at, route, "Host: likes.example"); got == closed {
 			t.Errorf("%s is allowed: %v: %s", route, got, answer)
 		}
@@ -116,7 +117,7 @@ func knock(t *testing.T, at stack.Place, route string, headers ...string) (allow
 	switch {
 	case words[2] == "/likes":
 		body = `{"likes":[{"video":"cat","count":2}]}`
-	case words[2] == "/erasures":
+	case words[2] == "/erasures", words[2] == "/statistics":
 		body = `{"videos":["gone"]}`
 	case strings.HasPrefix(words[2], "/videos/likes"), strings.HasPrefix(words[2], "/totals"):
 		url += "?ids=cat"
@@ -151,12 +152,14 @@ func checkAllListed(t *testing.T, at stack.Place) {
 			}
 		}
 	}
-	var document struct{ Paths map[string]json.RawMessage }
+	var document struct{ Paths map[string]map[string]json.RawMessage }
 	if _, body := ask(t, "GET", at.Page+"/docs/openapi-gateway.json"); json.Unmarshal([]byte(body), &document) != nil ||
 		len(document.Paths) == 0 {
 		t.Fatalf("the gateway lists no routes: %.200s", body)
 	}
-	for path := range document.Paths {
-		check("gateway", http.MethodGet, path)
+	for path, item := range document.Paths {
+		for method := range item {
+			check("gateway", method, path)
+		}
 	}
 }

@@ -62,6 +62,8 @@ func (op operation) usual(viewer, video, ticket string) (url, body string) {
 		return op.url + "?", `{"videos":["never-liked"]}`
 	case "API DELETE /viewers/{viewer}":
 		return strings.TrimSuffix(url, "_=1"), ""
+	case "gateway POST /statistics":
+		body = `{"videos":["` + video + `"]}`
 	case "API POST /guests":
 		body = `{"secret":"` + strings.Repeat("5", 32) + `","like":"` + video + `"}`
 	}
@@ -92,6 +94,7 @@ var withoutTickets = map[string]int{
 	"gateway GET /videos/trending/stream": 403,
 	"gateway GET /likes/history":          403,
 	"gateway GET /likes/sum":              403,
+	"gateway POST /statistics":            403,
 }
 
 // openSite starts a site on which only tickets hold a visitor back. It returns the header of a server and of a user.

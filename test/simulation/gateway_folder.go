@@ -57,6 +57,10 @@ func (f *gatewayFolder) Get(key []byte) ([]byte, error) {
 
 func (f *gatewayFolder) GetNext(key []byte) ([]byte, error) { return f.Get(key) }
 
+func (f *gatewayFolder) Pick(prefix []byte, ids []likes.VideoID, use func(int, []byte)) error {
+	return kvtest.Pick(f, prefix, ids, use)
+}
+
 func (f *gatewayFolder) Write(rows []kv.Row) error {
 	if len(rows) == 0 {
 		return nil // a probe

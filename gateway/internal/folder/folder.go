@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/kv"
+	"distributed-counter/likes"
 )
 
 const (
@@ -199,6 +200,11 @@ func (f *Folder) Clear(begin, end []byte) error {
 // Scan implements [kv.Store].
 func (f *Folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return kv.ReadError(f.with(func(s Store) error { return s.Scan(begin, end, use) }))
+}
+
+// Pick implements [kv.Store].
+func (f *Folder) Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
+	return kv.ReadError(f.with(func(s Store) error { return s.Pick(prefix, ids, use) }))
 }
 
 // SetAside implements [kv.Store]. An empty history leaves no file. That of another gateway, which may only be

@@ -21,14 +21,18 @@ func (h *History) Chart(id likes.VideoID, c Chart, now time.Time) (Series, error
 }
 
 func (h *History) chartOf(rows rowSource, id likes.VideoID, c Chart, now time.Time) (Series, error) {
-	switch c.Unit {
-	case 0:
+	if c.Unit == 0 {
 		return h.windowsOf(rows, c.Window, id, c.From, c.To)
-	case calendar.Day:
-		return h.sumsOf(rows, c.Zone, id, c.bounds(), now)
-	default:
-		return h.sumsOf(rows, time.UTC, id, c.bounds(), now) // only the bound of a day may move to another midnight
 	}
+	return h.sumsOf(rows, c.zoneOfDays(), id, c.bounds(), now)
+}
+
+// zoneOfDays returns the zone for [Selection.In]. Only the bound of a day may move to another midnight.
+func (c Chart) zoneOfDays() *time.Location {
+	if c.Unit == calendar.Day {
+		return c.Zone
+	}
+	return time.UTC
 }
 
 // Whole returns the chart with the bounds of its first and last window, so that charts of the same windows are equal.

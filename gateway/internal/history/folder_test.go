@@ -38,6 +38,10 @@ func (f *folder) Get(key []byte) ([]byte, error) {
 
 func (f *folder) GetNext(key []byte) ([]byte, error) { return f.Get(key) }
 
+func (f *folder) Pick(prefix []byte, ids []likes.VideoID, use func(int, []byte)) error {
+	return kvtest.Pick(f, prefix, ids, use)
+}
+
 func (f *folder) Write(rows []kv.Row) error {
 	for _, r := range rows {
 		f.rows[string(r.Key)] = r.Value

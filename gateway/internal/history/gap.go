@@ -50,7 +50,7 @@ func (h *History) eachVideoIn(piece calendar.Piece, end int64, use func(likes.Fi
 	periods := h.periodsIn(piece)
 	if piece.Level == days || len(periods) <= mostPeriods {
 		cover := calendar.Cover{To: end, Pieces: []calendar.Piece{piece}}
-		err := h.sumAll(context.Background(), cover, Section{}, useUntilFailure)
+		err := h.sumAll(context.Background(), cover, "", useUntilFailure)
 		return cmp.Or(err, failed)
 	}
 	// A quiet site keeps years of short periods, and a scan for each would take a gigabyte. But so many are kept only

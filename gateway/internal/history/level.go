@@ -32,6 +32,9 @@ func (s scale) length(level int) int64 {
 	return int64(likes.Windows[level].Panes) * s.pane.Milliseconds()
 }
 
+// start returns when a period begins, in ms.
+func (s scale) start(p period) int64 { return p.number * perPeriod * s.length(p.level) }
+
 // end returns when a period ends, in ms.
 func (s scale) end(p period) int64 { return (p.number + 1) * perPeriod * s.length(p.level) }
 

@@ -53,23 +53,30 @@ func (s Selection) cover(stock *calendar.Stock) calendar.Cover {
 // SumEach adds up the selected counts of each video, and calls the function 'use' for each video that has any. If it
 // has to begin again, because some were dropped meanwhile, it first calls 'restart'. The result has only the instants.
 //
-// In a folder, it needs no memory for each video: it goes through the rows of all periods side by side, in the order
-// of their ids.
+// In a folder, it needs memory for each video only if they are listed. Otherwise it goes through the rows of all
+// periods side by side, in the order of their ids.
 func (h *History) SumEach(
 	ctx context.Context, s Selection, now time.Time, restart func(), use func(likes.Final),
 ) (Sum, error) {
+	if s.IsList() {
+		all, videos, err := h.listSum(ctx, s, now)
+		for _, v := range videos {
+			use(v)
+		}
+		return Sum{From: all.From, To: all.To, CompleteSince: all.CompleteSince}, err
+	}
 	for {
 		restart()
 		stock := h.stock(anyVideo, now)
 		cover := s.cover(&stock)
-		if err := h.sumAll(ctx, cover, s.Section, use); err != nil {
+		if err := h.sumAll(ctx, cover, s.Prefix, use); err != nil {
 			return Sum{}, err
 		}
 		// The scan ran without the lock, so windows may have been dropped meanwhile. Begin again only if that affects
 		// the windows that were summed. A busy history drops minutes all the time, and a long scan of days would
 		// otherwise never end.
 		stock.Levels = h.stock(anyVideo, now).Levels
-		if after := s.cover(&stock); after.Since == cover.Since && slices.Equal(after.Pieces, cover.Pieces) {
+		if sameCover(cover, s.cover(&stock)) {
 			return Sum{From: at(cover.From), To: at(cover.To), CompleteSince: at(cover.Since)}, nil
 		}
 	}
@@ -116,7 +123,7 @@ type column struct {
 
 func (c *column) advance() { c.id, c.sum, _ = c.next() }
 
-func (h *History) sumAll(ctx context.Context, cover calendar.Cover, s Section, use func(likes.Final)) error {
+func (h *History) sumAll(ctx context.Context, cover calendar.Cover, prefix string, use func(likes.Final)) error {
 	var columns []*column // oldest first, since a sum has the total of its last window
 	for _, piece := range cover.Pieces {
 		begin, end := piece.From/h.length(piece.Level), piece.To/h.length(piece.Level)
@@ -126,7 +133,7 @@ func (h *History) sumAll(ctx context.Context, cover calendar.Cover, s Section, u
 		for _, p := range periods {
 			c := new(column)
 			var stop func()
-			c.next, stop = iter.Pull2(h.sumsIn(p, s, begin, end, &c.err))
+			c.next, stop = iter.Pull2(h.sumsIn(p, prefix, begin, end, &c.err))
 			defer stop()
 			c.advance()
 			columns = append(columns, c)
@@ -191,14 +198,14 @@ func firstID(columns []*column) (first likes.VideoID) {
 	return first
 }
 
-// sumsIn lists the sums of the windows [begin, end) for the videos of a section that have any in a period, in the
+// sumsIn lists the sums of the windows [begin, end) for the videos with a prefix that have any in a period, in the
 // order of their ids. It sets *failed if the store fails.
 func (h *History) sumsIn(
-	p period, of Section, begin, end int64, failed *error,
+	p period, prefix string, begin, end int64, failed *error,
 ) iter.Seq2[likes.VideoID, closedCount] {
 	return func(yield func(likes.VideoID, closedCount) bool) {
 		wanted := true
-		*failed = h.eachInOrder(p, of, func(id likes.VideoID, row []byte) {
+		*failed = h.eachInOrder(p, prefix, func(id likes.VideoID, row []byte) {
 			if !wanted {
 				return // a store cannot end a scan early
 			}
@@ -209,13 +216,10 @@ func (h *History) sumsIn(
 	}
 }
 
-// eachInOrder calls the function 'use' with the rows of a section in a period, in the order of their ids.
-func (h *History) eachInOrder(p period, of Section, use func(likes.VideoID, []byte)) error {
-	if of.IsList() {
-		return h.eachListed(p, of, use)
-	}
+// eachInOrder calls the function 'use' with a period's rows of the ids with a prefix, in their order.
+func (h *History) eachInOrder(p period, prefix string, use func(likes.VideoID, []byte)) error {
 	h.mu.Lock()
-	unsaved := h.rows.unsavedWithPrefix(p, of.Prefix)
+	unsaved := h.rows.unsavedWithPrefix(p, prefix)
 	h.mu.Unlock()
-	return h.rows.scanInOrder(p, of.Prefix, unsaved, use)
+	return h.rows.scanInOrder(p, prefix, unsaved, use)
 }

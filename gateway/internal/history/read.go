@@ -70,10 +70,15 @@ func (h *History) sumOf(rows rowSource, id likes.VideoID, selected Selection, no
 	err := h.withStock(id, now, func(stock *calendar.Stock) error {
 		cover := selected.cover(stock)
 		c, err := h.sum(id, cover, rows)
-		s = Sum{at(cover.From), at(cover.To), at(cover.Since), c.count, c.late, c.unlikes}
+		s = c.within(cover)
 		return err
 	})
 	return s, err
+}
+
+// within returns the count as the sum of a cover.
+func (c closedCount) within(cover calendar.Cover) Sum {
+	return Sum{at(cover.From), at(cover.To), at(cover.Since), c.count, c.late, c.unlikes}
 }
 
 // sumsOf returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
@@ -85,31 +90,47 @@ func (h *History) sumsOf(
 ) (Series, error) {
 	var s Series
 	err := h.withStock(id, now, func(stock *calendar.Stock) error {
-		snap := func(t time.Time) int64 { return stock.Snap(stock.Bound(t.UnixMilli(), calendar.DateAt(t, zone))) }
-		start := snap(bounds[0])
-		s = Series{From: at(start), To: at(start), CompleteSince: at(stock.Cover(start, start).Since)}
+		var covers []calendar.Cover
+		s, covers = divide(stock, zone, bounds)
 		rows := remembering(lookUp)
-		for _, bound := range bounds[1:] {
-			end := snap(bound)
-			if end <= start {
-				continue
-			}
-			cover := stock.Cover(start, end)
+		for _, cover := range covers {
 			c, err := h.sum(id, cover, rows)
 			if err != nil {
 				return err
 			}
-			if c.count+c.unlikes > 0 {
-				s.Counts = append(s.Counts, c.final(id, start, end))
-			}
-			if cover.Since > start {
-				s.CompleteSince = at(max(cover.Since, end))
-			}
-			start, s.To = end, at(end)
+			s.add(id, cover, c)
 		}
 		return nil
 	})
 	return s, err
+}
+
+// divide returns the covers of the sums of [History.sumsOf], and their series without its counts.
+func divide(stock *calendar.Stock, zone *time.Location, bounds []time.Time) (s Series, covers []calendar.Cover) {
+	snap := func(t time.Time) int64 { return stock.Snap(stock.Bound(t.UnixMilli(), calendar.DateAt(t, zone))) }
+	start := snap(bounds[0])
+	s = Series{From: at(start), To: at(start), CompleteSince: at(stock.Cover(start, start).Since)}
+	for _, bound := range bounds[1:] {
+		end := snap(bound)
+		if end <= start {
+			continue
+		}
+		cover := stock.Cover(start, end)
+		cover.From, cover.To = start, end
+		covers = append(covers, cover)
+		if cover.Since > start {
+			s.CompleteSince = at(max(cover.Since, end))
+		}
+		start, s.To = end, at(end)
+	}
+	return s, covers
+}
+
+// add appends the sum of a cover, if that has likes or unlikes.
+func (s *Series) add(id likes.VideoID, cover calendar.Cover, c closedCount) {
+	if c.count+c.unlikes > 0 {
+		s.Counts = append(s.Counts, c.final(id, cover.From, cover.To))
+	}
 }
 
 // remembering returns a function that looks up each row of one video only once. Neighboring sums mostly need the same

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"distributed-counter/likes"
@@ -9,12 +10,20 @@ import (
 
 // SectionSum is like [History.SumIn], for all videos of the selection's section together.
 func (h *History) SectionSum(ctx context.Context, s Selection, now time.Time) (Sum, error) {
+	if s.IsList() {
+		all, _, err := h.listSum(ctx, s, now)
+		return all, err
+	}
 	return h.sumOf(h.section(ctx, s.Section), anyVideo, s, now)
 }
 
 // SectionChart is like [History.Chart], for all videos of a section together. The counts have no totals, and their ids
 // mean nothing.
 func (h *History) SectionChart(ctx context.Context, s Section, c Chart, now time.Time) (Series, error) {
+	if s.IsList() && c.Unit != 0 {
+		chart, _, err := h.ListChart(ctx, s, c, now)
+		return chart, err
+	}
 	return h.chartOf(h.section(ctx, s), anyVideo, c, now)
 }
 
@@ -35,14 +44,14 @@ type sectionRow struct {
 
 // section returns the rows of a made-up video that has the likes of all videos of a section.
 func (h *History) section(ctx context.Context, of Section) rowSource {
+	ids := slices.Collect(of.IDs())
 	return func(p period, _ likes.VideoID) ([]byte, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		var t tally
-		add := func(_ likes.VideoID, row []byte) { t.add(p.level, row, 1) }
 		if of.IsList() { // needs no scan, so its rows are not kept
-			err := h.eachListed(p, of, add)
+			err := h.pick(p, ids, func(_ int, row []byte) { t.add(p.level, row, 1) })
 			return t.row(p.level), err
 		}
 		key := sectionKey{of.Prefix, p}
@@ -50,6 +59,7 @@ func (h *History) section(ctx context.Context, of Section) rowSource {
 		if known {
 			return s.row, nil
 		}
+		add := func(_ likes.VideoID, row []byte) { t.add(p.level, row, 1) }
 		if err := h.rows.scanWithPrefix(p, of.Prefix, unsaved, add); err != nil {
 			return nil, err
 		}

@@ -110,6 +110,16 @@ func partsOf(entry string, split bool) []likes.VideoID {
 	return parts
 }
 
+// IsJoinedList reports whether the only argument of "id" looks like a list that a URL library has joined with commas:
+// it has no counts as one id, but one of its parts has.
+func (q Args) IsJoinedList(counted func(likes.VideoID) bool) bool {
+	given := slices.DeleteFunc(slices.Clone(q), func(a Arg) bool { return a.Name != "id" })
+	if len(given) != 1 || !strings.Contains(given[0].Value, ",") {
+		return false
+	}
+	return !counted(likes.VideoID(given[0].Value)) && slices.ContainsFunc(partsOf(given[0].Value, true), counted)
+}
+
 // Resolve returns the videos to answer for. An entry with two readings is replaced by its parts if only they have
 // counts. The other reading follows at the end, so that a client finds every id that it may have meant. The parts
 // are left out only if the whole id has counts and none of them has.

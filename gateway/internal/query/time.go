@@ -22,12 +22,14 @@ type Window struct {
 	Unit  calendar.Unit // 0 unless the window is a period of the calendar
 }
 
-// These are the windows that a history and a ranking offer.
+var hour, day = Window{Name: "1h", Unit: calendar.Hour}, Window{Name: "1d", Unit: calendar.Day}
+
+// These are the windows that statistics, a history and a ranking offer.
 var (
-	AllTime        = Window{Name: "all"}
-	HistoryWindows = append(shortWindows(),
-		Window{Name: "1h", Unit: calendar.Hour}, Window{Name: "1d", Unit: calendar.Day})
-	TrendingWindows = slices.Concat(HistoryWindows,
+	AllTime           = Window{Name: "all"}
+	StatisticsWindows = []Window{day, hour}
+	HistoryWindows    = append(shortWindows(), hour, day)
+	TrendingWindows   = slices.Concat(HistoryWindows,
 		[]Window{{Name: "7d", Unit: calendar.Week}, {Name: "30d", Unit: calendar.Month}, AllTime})
 )
 

@@ -90,7 +90,19 @@ func (r *Ranker) Get(q Query, clients iter.Seq[string]) Result { return r.GetSin
 // because an erased video cannot be taken out of it afterwards.
 func (r *Ranker) GetSince(version uint64, q Query, clients iter.Seq[string]) Result {
 	present, now, st := r.present(q)
-	result := r.lookUp(version, q.key(r.cfg.Pane), clients, present, st)
+	return r.finish(r.lookUp(version, q.key(r.cfg.Pane), clients, present, st), q, now)
+}
+
+// Compute returns the present result of a query. It works in the caller's goroutine, outside the queue and the budget,
+// and keeps nothing. The caller must bound such work, as [Lanes] do.
+func (r *Ranker) Compute(ctx context.Context, q Query) Result {
+	now, st := r.cfg.Now()
+	ranking, err := q.key(r.cfg.Pane).rank(ctx, r.cfg.Data, now, r.find)
+	return r.finish(Result{Ranking: ranking, Known: true, Err: err, Status: st}, q, now)
+}
+
+// finish gives a result the bounds that were asked for, and the present totals.
+func (r *Ranker) finish(result Result, q Query, now time.Time) Result {
 	result.Ranking = result.withBoundsOf(q, now, r.cfg.Pane)
 	if !q.Totals && result.Err == nil { // a total changes without a new ranking, as by an import
 		result.Videos = slices.Clone(result.Videos)

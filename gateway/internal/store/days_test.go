@@ -53,8 +53,9 @@ type year struct {
 
 // newYear opens a folder as a gateway does by default. With a million videos a day, the bound is about the default,
 // and the disk has 16 GB. Both shrink with the videos, so that shorter windows are always dropped.
-func newYear(t testing.TB) *year {
-	dir := t.TempDir()
+func newYear(t testing.TB) *year { return newYearIn(t, t.TempDir()) }
+
+func newYearIn(t testing.TB, dir string) *year {
 	y := &year{t: t, cfg: folder.Config{
 		Dir: dir, Log: slog.New(slog.DiscardHandler),
 		Capacity: kv.Capacity{KeepsDays: true, DiskBytes: 16_000 * uint64(*videosADay), CacheBytes: 16 << 20},

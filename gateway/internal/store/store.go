@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,6 +21,7 @@ import (
 
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/loan"
+	"distributed-counter/likes"
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next Write starts a flush, even if it has
@@ -162,6 +164,39 @@ func (s *Store) get(key []byte, inOrder bool) ([]byte, error) {
 
 // Scan implements kv.Rows. It lists the rows as they were when it began, and does not delay writes.
 func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
+	use = loan.During(use)
+	return s.iterate(begin, end, func(it *pebble.Iterator) {
+		for it.First(); it.Valid(); it.Next() {
+			use(it.Key(), it.Value())
+		}
+	})
+}
+
+// Pick implements kv.Rows. It seeks the next id and the next row in turn, so the shorter of the two lists sets the cost.
+func (s *Store) Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
+	i := 0
+	found := loan.During(func(_, value []byte) { use(i, value) })
+	return s.iterate(prefix, kv.EndOfPrefix(prefix), func(it *pebble.Iterator) {
+		key := slices.Clone(prefix)
+		for i < len(ids) {
+			key = append(key[:len(prefix)], ids[i]...)
+			if !it.SeekGE(key) {
+				return
+			}
+			next := it.Key()[len(prefix):]
+			for i < len(ids) && string(ids[i]) < string(next) {
+				i++
+			}
+			if i < len(ids) && string(ids[i]) == string(next) {
+				found(nil, it.Value())
+				i++
+			}
+		}
+	})
+}
+
+// iterate calls read with an iterator over the rows in [begin, end).
+func (s *Store) iterate(begin, end []byte, read func(*pebble.Iterator)) error {
 	s.mu.RLock()
 	db := s.db
 	if db != nil {
@@ -178,10 +213,7 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	if err != nil {
 		return err
 	}
-	use = loan.During(use)
-	for it.First(); it.Valid(); it.Next() {
-		use(it.Key(), it.Value())
-	}
+	read(it)
 	if err = it.Close(); err != nil {
 		s.warn(fmt.Errorf("read: %w", err))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/loan"
+	"distributed-counter/likes"
 )
 
 // Store is a kv.Store that can undo its last writes, as a crash does.
@@ -73,6 +74,27 @@ func (d *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		if key >= string(begin) && key < string(end) {
 			use([]byte(key), rows[key])
+		}
+	}
+	return nil
+}
+
+// Pick implements kv.Store.
+func (d *Store) Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
+	return Pick(d, prefix, ids, use)
+}
+
+// Pick implements that method of a store with its Get.
+func Pick(from kv.Rows, prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
+	for i, id := range ids {
+		value, err := from.Get(append(slices.Clip(prefix), id...))
+		if err != nil {
+			return err
+		}
+		if value != nil {
+			value = slices.Clone(value)
+			use(i, value)
+			loan.End(value)
 		}
 	}
 	return nil
