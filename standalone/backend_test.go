@@ -41,27 +41,31 @@ func needTools(t *testing.T, names ...string) {
 	}
 }
 
-// TestBackendPage runs the commands and the Python of the page. It changes only the ports and the length of a minute.
+// TestBackendPage runs the commands, the Python and the SQL of the page, with its settings for tests. It changes only
+// the ports.
 func TestBackendPage(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
 	needTools(t, "python3", "sqlite3")
 	setUp, page := blocksOf(t, "backend.md", "sh")
 	python, _ := blocksOf(t, "backend.md", "python")
+	sql, _ := blocksOf(t, "backend.md", "sql")
 	story, err := os.ReadFile("testdata/backend_test.py")
 	if err != nil {
 		t.Fatal(err)
 	}
 	at := program.FreeAddrs(t, 3)
 	sh := openShell(t, "COUNTER_API_ADDR="+at[0], "COUNTER_GATEWAY_ADDR="+at[1], "COUNTER_KAFKA_ADDR="+at[2],
-		"LIKES_API=http://"+at[0], "LIKES_GATEWAY=http://"+at[1], "COUNTER_PANE=2s", "COUNTER_GRACE=500ms")
-	for name, text := range map[string]string{"backend.py": strings.Join(python, "\n"), "story.py": string(story)} {
+		"LIKES_API=http://"+at[0], "LIKES_GATEWAY=http://"+at[1])
+	for name, text := range map[string]string{
+		"backend.py": strings.Join(python, "\n"), "story.py": string(story), "notify.sql": sql[0],
+	} {
 		if err := os.WriteFile(filepath.Join(sh.dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	sink := regexp.MustCompile(`(?m)^    (.*counter-sql .*)$`).FindStringSubmatch(page)[1]
-	sh.enter("PATH=$PWD/dist:" + program.Shared(t, "./deploy/sql/counter-sql") + ":$PATH\n" +
+	sh.enter("PATH=$PWD/dist:" + program.Shared(t, "./deploy/sql/counter-sql") + ":$PATH\n" + setUp[1] +
 		strings.TrimSpace(setUp[0]) + " &\n" + sink + " &\n. ./likes.env && python3 story.py\n")
 	for end := time.Now().Add(5 * time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		if _, status := sh.result(); status == "0" {

@@ -1,11 +1,14 @@
 """Plays a site's life with the functions of docs/reference/backend.md, which TestBackendPage puts into backend.py."""
 
+import contextlib
 import json
+import pathlib
 import re
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
+import uuid
 
 import backend
 
@@ -45,11 +48,16 @@ def becomes(want: object, read) -> None:
         time.sleep(0.2)
 
 
-def figures(videos: list[str]) -> tuple:
+def sql(statement: str) -> list[tuple]:
+    with contextlib.closing(backend.sqlite3.connect("likes.db", timeout=40, isolation_level=None)) as db:
+        return db.execute(statement).fetchall()
+
+
+def figures(videos: list) -> tuple:
     day = 24 * 3600
     start, end = (time.strftime("%Y-%m-%d", time.gmtime(time.time() + shift)) for shift in (-2 * day, 3 * day))
     got = backend.statistics(videos, start, end)
-    return got["likes"], sum(likes for _, likes in got["days"]), got["best"]
+    return got["total"], got["likes"], sum(likes for _, likes in got["days"]), got["best"]
 
 
 PIE = 'pie & "cake"/é'
@@ -65,15 +73,28 @@ for _ in range(2):  # the second request repeats the first
 becomes(403, lambda: tap("42", backend.ticket(42)))
 
 becomes({"42": 2, PIE: 1, "live": 7}, lambda: backend.totals([42, PIE, "live"]))
-becomes((3, 3, [("42", 2), (PIE, 1)]), lambda: figures(["42", PIE]))
-becomes((0, 0, []), lambda: figures([]))
+becomes((3, 3, 3, [("42", 2), (PIE, 1)]), lambda: figures(["42", PIE]))
+becomes((0, 0, 0, []), lambda: figures([]))
+becomes((2, 2, 2, [("42", 2)]), lambda: figures([42, *(uuid.uuid4() for _ in range(19_999))]))
 becomes(60, lambda: len({video for video, _ in backend.liked_videos(3)}))
 becomes(["1", "2"], lambda: sorted(backend.likers(42)))
+
+# Neither a second like of the same user nor an old one causes a message.
+with contextlib.closing(backend.sqlite3.connect("likes.db", timeout=40)) as database:
+    database.executescript(pathlib.Path("notify.sql").read_text())
+sql("INSERT INTO viewer_likes (viewer, video, liked_at) VALUES ('5', 'old', '2020-01-01 00:00:00.000Z')")
+for _ in range(2):
+    becomes(202, lambda: like(4, "new", backend.ticket("new")))
+    becomes(["4"], lambda: backend.likers("new"))
+    becomes(202, lambda: visitor("DELETE", f"{backend.API}/viewers/me/likes/new", backend.token(4)))
+    becomes([], lambda: backend.likers("new"))
+assert sql("SELECT * FROM notifications") == [("new", "4", 0)]
+assert sql("SELECT name FROM sqlite_master WHERE name = 'likes'") == []
 
 becomes(None, lambda: backend.erase_viewer(2))
 becomes(["1"], lambda: backend.likers(42))
 becomes(None, lambda: backend.erase_videos([PIE]))
 becomes({"42": 1, PIE: 0}, lambda: backend.totals([42, PIE]))
 becomes(["42"], lambda: [video for video, _ in backend.liked_videos(1)])
-becomes((1, 1, [("42", 1)]), lambda: figures(["42", PIE]))
+becomes((1, 1, 1, [("42", 1)]), lambda: figures(["42", PIE]))
 becomes([], lambda: backend.likers(PIE))
