@@ -122,7 +122,8 @@ func gatewayPaths() object {
 		operation := object{"operationId": route.name, "summary": route.summary,
 			"parameters": parameters, "responses": responses}
 		if route.stream {
-			operation["description"] = postedText // an operation of its own would only double the methods of generated clients
+			// An operation of its own would only double the methods of generated clients.
+			operation["description"] = postedText
 		}
 		if route.listing {
 			operation["security"] = []object{{}, {"serverKey": []string{}}}

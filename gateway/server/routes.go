@@ -228,7 +228,7 @@ var routes = []route{
 			"and 'videos' is their ranking.",
 		body: statisticsMembers,
 		example: statisticsAnswer{Total: 3461, Window: "1d", periodSum: exampleMonth,
-			Counts: []siteCount{{Count: 340, Unlikes: 2, Start: exampleMonth.From, End: exampleMonth.From.AddDate(0, 0, 1)}},
+			Counts: []siteCount{{Count: 340, Unlikes: 2, Start: exampleFirst, End: exampleFirst.AddDate(0, 0, 1)}},
 			Videos: []rankedVideo{{ID: "cat", Count: 340, Unlikes: 2, Total: 3461}}},
 	},
 	{
@@ -358,7 +358,8 @@ var (
 		Counts:        []likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}}}
 	exampleSum = periodSum{From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
 		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, Freshness: exampleFreshness}
-	exampleMonth = periodSum{From: time.Date(2026, 11, 30, 23, 0, 0, 0, time.UTC), To: time.Date(2026, 12, 31, 23, 0, 0, 0, time.UTC),
+	exampleFirst = time.Date(2026, 11, 30, 23, 0, 0, 0, time.UTC) // December 1 in Berlin
+	exampleMonth = periodSum{From: exampleFirst, To: exampleFirst.AddDate(0, 0, 31),
 		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, Freshness: exampleFreshness}
 	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, Freshness: exampleFreshness}
 )

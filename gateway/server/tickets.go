@@ -28,7 +28,7 @@ func (g *gateway) gate(w http.ResponseWriter, r *http.Request, q query.Args) (au
 	return g.verifier.Gate(r.Context(), caller, auth.Read)
 }
 
-// permitOwner refuses a request unless it has a key, or comes from the machine of a trial whose listings are not private.
+// permitOwner refuses a request without a key. A trial's own machine needs none, unless listings are private.
 func (g *gateway) permitOwner(r *http.Request) error {
 	const rule = "statistics need a server key or a read-only key"
 	switch caller, err := g.verifier.Recognize(r); {
@@ -39,8 +39,8 @@ func (g *gateway) permitOwner(r *http.Request) error {
 	case caller.Viewer != "":
 		return auth.Refusal{Status: http.StatusForbidden, Detail: rule + ", and a viewer's token is none"}
 	}
-	return auth.Refusal{Status: http.StatusUnauthorized, Challenge: "Bearer",
-		Detail: rule + ": make one with `counter key`, add it to COUNTER_API_KEYS, and send it as Authorization: Bearer KEY"}
+	return auth.Refusal{Status: http.StatusUnauthorized, Challenge: "Bearer", Detail: rule +
+		": make one with `counter key`, add it to COUNTER_API_KEYS, and send it as Authorization: Bearer KEY"}
 }
 
 // keepPrivate keeps an answer out of all caches.

@@ -100,8 +100,8 @@ func (h *History) readingsOf(covers []calendar.Cover, stock *calendar.Stock, who
 					isInDay := p.level == source || p.level == hours
 					if isInDay && n*day >= wholeDays && start >= stock.Levels[p.level].Dropped {
 						r.day[window] = 1 << (n % perPeriod)
-						first := start % day / bit
-						of(period{days, n / perPeriod}).addPart(n%perPeriod, dayPart{int(first), int(first + length/bit), i})
+						part := dayPart{first: int(start % day / bit), end: int((start%day + length) / bit), cover: i}
+						of(period{days, n / perPeriod}).addPart(n%perPeriod, part)
 					}
 				}
 			}

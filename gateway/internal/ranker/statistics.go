@@ -17,7 +17,9 @@ type Statistics struct {
 }
 
 // StatisticsOf returns the statistics of a list, with a chart of hours or days. It scans the history once.
-func StatisticsOf(ctx context.Context, d Data, list history.Section, c history.Chart, now time.Time) (Statistics, error) {
+func StatisticsOf(
+	ctx context.Context, d Data, list history.Section, c history.Chart, now time.Time,
+) (Statistics, error) {
 	chart, videos, err := d.History().ListChart(ctx, list, c, now)
 	if err != nil {
 		return Statistics{}, err

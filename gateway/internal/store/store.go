@@ -172,7 +172,7 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	})
 }
 
-// Pick implements kv.Rows. It seeks the next id and the next row in turn, so the shorter of the two lists sets the cost.
+// Pick implements kv.Rows. It seeks the next id and the next row in turn, so whichever are fewer set the cost.
 func (s *Store) Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
 	i := 0
 	found := loan.During(func(_, value []byte) { use(i, value) })

@@ -66,8 +66,8 @@ type sink struct {
 	opened  func() // is called once health has all checks
 
 	windowsIfPresent bool // the table likes is not created, but kept up to date if it exists at the start
-	// windowless says that there is no table likes. The instance is still a member of the group, which chooses who writes
-	// the mirrors. But it stores no offsets, so that it moves none past the counts that another instance's table needs.
+	// windowless says that there is no table likes. The instance still joins the group, which chooses who writes
+	// the mirrors. But it stores no offsets, so that it moves none past counts that another instance's table needs.
 	windowless bool
 
 	finals  *status     // of the table likes
