@@ -22,7 +22,9 @@ var errJoinedList = query.BadRequest("id: commas do not separate ids here: repea
 const emptyPrefix = "an empty 'prefix' stands for the whole site: if that is meant, leave the parameter out"
 
 // hasEmptyPrefix reports whether a query was meant to select a section, but selects none.
-func hasEmptyPrefix(q query.Args, selected history.Section) bool { return q.Has("prefix") && selected.IsAll() }
+func hasEmptyPrefix(q query.Args, selected history.Section) bool {
+	return q.Has("prefix") && selected.IsAll()
+}
 
 // summedSection is like [gateway.sectionOf], for a sum or a history.
 func (g *gateway) summedSection(q query.Args) (history.Section, error) {

@@ -152,7 +152,9 @@ func checkAllListed(t *testing.T, at stack.Place) {
 			}
 		}
 	}
-	var document struct{ Paths map[string]map[string]json.RawMessage }
+	var document struct {
+		Paths map[string]map[string]json.RawMessage
+	}
 	if _, body := ask(t, "GET", at.Page+"/docs/openapi-gateway.json"); json.Unmarshal([]byte(body), &document) != nil ||
 		len(document.Paths) == 0 {
 		t.Fatalf("the gateway lists no routes: %.200s", body)

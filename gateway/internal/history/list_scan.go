@@ -67,7 +67,9 @@ func (h *History) scanList(
 	}
 }
 
-func sameCover(a, b calendar.Cover) bool { return a.Since == b.Since && slices.Equal(a.Pieces, b.Pieces) }
+func sameCover(a, b calendar.Cover) bool {
+	return a.Since == b.Since && slices.Equal(a.Pieces, b.Pieces)
+}
 
 // wholeDaysSince returns the instant from which on each day has all counts that its hours have, in ms.
 func (h *History) wholeDaysSince() int64 {

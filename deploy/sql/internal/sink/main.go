@@ -101,7 +101,7 @@ func (o options) run(ctx context.Context, p *process.Process) error {
 		kafka:   append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...),
 		mirrors: []mirror{totals(p.Settings.Topics), pairs},
 		beat:    time.Second, windowsIfPresent: o.noWindows,
-		health:  p.Health, metrics: p.Registry, opened: p.Opened,
+		health: p.Health, metrics: p.Registry, opened: p.Opened,
 	}
 	return s.follow(ctx)
 }
