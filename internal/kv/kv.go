@@ -46,7 +46,7 @@ type Rows interface {
 	// arguments are valid only during the call. The function may call Get.
 	Scan(begin, end []byte, use func(key, value []byte)) error
 	// Pick is like Scan, for the keys that are a prefix and one of the ids, which must ascend. It calls use with the
-	// index of each id that has a row. A long list costs far less than a Get for each id.
+	// index of each id that has a row. A long list costs less than a Get for each id.
 	Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error
 	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
 	// in part. If a call is undone, all later calls are undone, too.

@@ -12,7 +12,7 @@ import (
 )
 
 // Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
-// View, Total, NextTotal, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, RefillAllTime, Erasures,
+// View, Total, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, RefillAllTime, Erasures,
 // ErasedAfter and WithoutErased.
 // All errors are those of the disk.
 type Counts struct {
@@ -50,22 +50,14 @@ func (c *Counts) Hold(id likes.VideoID, f func()) { c.values.hold(id, f) }
 
 // Total returns [Video.Total] of a video.
 func (c *Counts) Total(id likes.VideoID) (total int64, err error) {
-	err = c.values.view(id, func(v *values) { total = v.totalOf(id) })
+	err = c.values.view(id, func(v *values) {
+		total = v.total
+		if !v.live {
+			video := v.video(id)
+			total = video.Total()
+		}
+	})
 	return total, err
-}
-
-// NextTotal is like [Counts.Total], for a caller that goes through many videos in the order of their ids.
-func (c *Counts) NextTotal(id likes.VideoID) (total int64, err error) {
-	err = c.values.viewNext(id, func(v *values) { total = v.totalOf(id) })
-	return total, err
-}
-
-func (v *values) totalOf(id likes.VideoID) int64 {
-	if v.live {
-		return v.total
-	}
-	video := v.video(id)
-	return video.Total()
 }
 
 // SetTotals gives ranked videos their present totals. A video whose total cannot be read keeps the one that it has.

@@ -9,6 +9,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"slices"
 	"syscall"
 	"testing"
@@ -52,6 +53,15 @@ func uuidOf(video int) likes.VideoID {
 	r := rand.NewPCG(1, uint64(video))
 	a, b := r.Uint64(), r.Uint64()
 	return likes.VideoID(fmt.Sprintf("%08x-%04x-%04x-%04x-%012x", a>>32, a>>16&0xffff, a&0xffff, b>>48, b&(1<<48-1)))
+}
+
+// restart opens the folder anew, with empty caches.
+func (s *videoSite) restart() {
+	must(s.t, s.folder.Close())
+	s.start()
+	s.history = history.New(math.MaxInt/2, time.Minute, s.folder, s.cfg.Log).Successor(s.folder, &s.saved)
+	s.counts = counts.New(time.Minute, s.folder)
+	s.counts.Resume(counts.Summary{})
 }
 
 // draw adds the likes of a creator. Each video is uploaded at some time of the year, and gets one like. The others are
@@ -180,9 +190,7 @@ func BenchmarkStatistics(b *testing.B) {
 		{"the rest of the catalog", 10_020, 989_980, 5_000_000, 0},
 	}
 	s := &videoSite{year: newYearIn(b, cmp.Or(*keptFolder, b.TempDir()))}
-	s.history = history.New(math.MaxInt/2, time.Minute, s.folder, s.cfg.Log).Successor(s.folder, &s.saved)
-	s.counts = counts.New(time.Minute, s.folder)
-	s.counts.Resume(counts.Summary{})
+	s.restart()
 	for _, c := range creators {
 		s.draw(c)
 	}
@@ -207,13 +215,18 @@ func BenchmarkStatistics(b *testing.B) {
 			ids = append(ids, uuidOf(c.first+i))
 		}
 		chart := history.Chart{From: dayAt(quietDays - c.days), To: dayAt(quietDays - 1), Unit: calendar.Day, Zone: berlin}.Whole(time.Minute)
+		s.restart()
+		runtime.GC()
+		before := ownCPU()
 		want := s.statistics(ids, chart)
+		first := ownCPU() - before
 		b.Run(c.name+"/gateway", func(b *testing.B) {
 			before := ownCPU()
 			for b.Loop() {
 				s.statistics(ids, chart)
 			}
 			b.ReportMetric((ownCPU()-before).Seconds()*1000/float64(b.N), "cpu-ms")
+			b.ReportMetric(first.Seconds()*1000, "first-cpu-ms")
 		})
 		if db == nil {
 			continue

@@ -172,24 +172,19 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	})
 }
 
-// Pick implements kv.Rows. It seeks the next id and the next row in turn, so whichever are fewer set the cost.
+// Pick implements kv.Rows. Most of its time goes into loading blocks, and most videos have no row in a period. So it
+// asks the Bloom filters for each id. Seeking the next id and the next row in turn would load nearly every block.
 func (s *Store) Pick(prefix []byte, ids []likes.VideoID, use func(i int, value []byte)) error {
-	i := 0
+	var i int
 	found := loan.During(func(_, value []byte) { use(i, value) })
 	return s.iterate(prefix, kv.EndOfPrefix(prefix), func(it *pebble.Iterator) {
 		key := slices.Clone(prefix)
-		for i < len(ids) {
+		for i = range ids {
 			key = append(key[:len(prefix)], ids[i]...)
-			if !it.SeekGE(key) {
-				return
-			}
-			next := it.Key()[len(prefix):]
-			for i < len(ids) && string(ids[i]) < string(next) {
-				i++
-			}
-			if i < len(ids) && string(ids[i]) == string(next) {
+			if it.SeekPrefixGE(key) { // the default comparer takes the whole key for its prefix
 				found(nil, it.Value())
-				i++
+			} else if it.Error() != nil {
+				return // the next seek would forget the error
 			}
 		}
 	})
@@ -209,7 +204,7 @@ func (s *Store) iterate(begin, end []byte, read func(*pebble.Iterator)) error {
 	if db == nil {
 		return errClosed
 	}
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: begin, UpperBound: end})
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: begin, UpperBound: end, UseL6Filters: true})
 	if err != nil {
 		return err
 	}
