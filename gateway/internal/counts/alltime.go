@@ -140,7 +140,7 @@ func (c *Counts) RankTotals(prefix string) (Top, error) {
 func (c *Counts) RankListed(ids iter.Seq[likes.VideoID]) (Top, error) {
 	var best Top
 	for id := range ids {
-		total, err := c.Total(id)
+		total, err := c.NextTotal(id)
 		if err != nil {
 			return Top{}, err
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
-// View, Total, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, RefillAllTime, Erasures,
+// View, Total, NextTotal, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, RefillAllTime, Erasures,
 // ErasedAfter and WithoutErased.
 // All errors are those of the disk.
 type Counts struct {
@@ -30,7 +30,7 @@ func New(pane time.Duration, disk kv.Store) *Counts {
 
 // View calls use with the counts of a video, which do not change until it returns.
 func (c *Counts) View(id likes.VideoID, use func(Video)) error {
-	return c.values.view(id, func(v *values) { use(v.video(id)) })
+	return c.values.view(id, kv.Store.Get, func(v *values) { use(v.video(id)) })
 }
 
 // Video returns the counts of a video, or the zero Video if it has none.
@@ -49,8 +49,13 @@ func (c *Counts) NextRunning(id likes.VideoID) (now likes.RunningCounts, err err
 func (c *Counts) Hold(id likes.VideoID, f func()) { c.values.hold(id, f) }
 
 // Total returns [Video.Total] of a video.
-func (c *Counts) Total(id likes.VideoID) (total int64, err error) {
-	err = c.values.view(id, func(v *values) {
+func (c *Counts) Total(id likes.VideoID) (int64, error) { return c.total(id, kv.Store.Get) }
+
+// NextTotal is like [Counts.Total], and cheaper for a caller that goes through many videos in the order of their ids.
+func (c *Counts) NextTotal(id likes.VideoID) (int64, error) { return c.total(id, kv.Store.GetNext) }
+
+func (c *Counts) total(id likes.VideoID, get getter) (total int64, err error) {
+	err = c.values.view(id, get, func(v *values) {
 		total = v.total
 		if !v.live {
 			video := v.video(id)

@@ -17,7 +17,7 @@ const (
 )
 
 // complete adds the row of a video to its values, if they are partial. The caller holds the shard's lock.
-func (t *table) complete(id likes.VideoID, v *values, get func(kv.Store, []byte) ([]byte, error)) error {
+func (t *table) complete(id likes.VideoID, v *values, get getter) error {
 	if !v.partial {
 		return nil
 	}

@@ -83,8 +83,12 @@ func (s *shard) trim(most int) {
 	}
 }
 
+// getter is the method Get or GetNext of a store.
+type getter func(kv.Store, []byte) ([]byte, error)
+
 // view calls the function 'use' with the values of a video. If they cannot be read, view returns an error.
-func (t *table) view(id likes.VideoID, use func(*values)) error {
+// The function 'get' reads a row that is not in memory.
+func (t *table) view(id likes.VideoID, get getter, use func(*values)) error {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -93,7 +97,7 @@ func (t *table) view(id likes.VideoID, use func(*values)) error {
 		v = &values{partial: t.attached.Load()}
 	}
 	v.reused = true
-	if err := t.complete(id, v, kv.Store.Get); err != nil {
+	if err := t.complete(id, v, get); err != nil {
 		return err
 	}
 	if !inMemory && t.disk != nil {

@@ -27,7 +27,7 @@ func StatisticsOf(
 	s := Statistics{Chart: chart, Sum: history.Sum{From: chart.From, To: chart.To, CompleteSince: chart.CompleteSince}}
 	var best counts.Top
 	for id := range list.IDs() {
-		total, err := d.Counts().Total(id)
+		total, err := d.Counts().NextTotal(id)
 		if err != nil {
 			return Statistics{}, err
 		}
