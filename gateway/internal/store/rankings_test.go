@@ -2,7 +2,6 @@ package store_test
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -80,57 +79,6 @@ func BenchmarkRankings(b *testing.B) {
 			b.ReportMetric(section.Seconds()/whole.Seconds(), "section/year")
 			b.ReportMetric(float64(heap)/bytesPerMiB, "heap-MiB")
 		})
-	}
-}
-
-// BenchmarkLists measures a year's sum, chart and ranking of a list of videos, in a small catalog and in a large one.
-func BenchmarkLists(b *testing.B) {
-	for _, videos := range []int{10_000, 1_000_000} {
-		y := newYear(b)
-		y.fill(videos, "", levelOfDays)
-		for _, length := range []int{100, 1000} {
-			ids := make([]likes.VideoID, length)
-			for n := range ids {
-				i := n * (videos/length - 1)
-				ids[n] = likes.VideoID(fmt.Sprint(i%sections, "/", newcomer(0, i)))
-			}
-			var want uint64
-			for day := range quietDays {
-				want += uint64(length) * likesOfRegular(0, day)
-			}
-			s := history.Selection{From: dayAt(0), To: dayAt(quietDays), Section: history.Listing(ids)}
-			for name, count := range y.readers(b.Context(), s) {
-				b.Run(fmt.Sprint("videos=", videos, "/list=", length, "/", name), func(b *testing.B) {
-					for b.Loop() {
-						if got, err := count(); err != nil || got != want {
-							b.Fatalf("got %d likes and %v, want %d", got, err, want)
-						}
-					}
-				})
-			}
-		}
-	}
-}
-
-// readers returns the ways to add up the likes of a selection.
-func (y *year) readers(ctx context.Context, s history.Selection) map[string]func() (uint64, error) {
-	now := dayAt(allDays)
-	return map[string]func() (uint64, error){
-		"sum": func() (uint64, error) {
-			sum, err := y.history.SectionSum(ctx, s, now)
-			return sum.Likes, err
-		},
-		"chart": func() (all uint64, err error) {
-			days, err := y.history.SectionChart(ctx, s.Section, history.Chart{From: s.From, To: s.To, Unit: calendar.Day, Zone: time.UTC}, now)
-			for _, c := range days.Counts {
-				all += c.Count
-			}
-			return all, err
-		},
-		"ranking": func() (all uint64, err error) {
-			_, err = y.history.SumEach(ctx, s, now, func() {}, func(c likes.Final) { all += c.Count })
-			return all, err
-		},
 	}
 }
 
