@@ -11,6 +11,7 @@ import (
 	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/page"
+	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/respond"
 )
@@ -203,6 +204,7 @@ func (g *gateway) dispatch(w http.ResponseWriter, r *http.Request, found resourc
 	case (r.Method == http.MethodGet || r.Method == http.MethodHead) && !found.posted:
 		return found.serve(w, r)
 	case r.Method == http.MethodPost && found.posted:
+		defer query.DiscardBody(r)
 		return found.serve(w, r)
 	case r.Method == http.MethodPost && found.stream:
 		if err := checkNoBody(r); err != nil {

@@ -207,6 +207,7 @@ func TestBodiesOfStatistics(t *testing.T) {
 			`["cat"]`:                         `400 not an object`,
 			`{}`:                              `400 'videos' is missing`,
 			`{"videos":null}`:                 `400 'videos' is missing`,
+			`{"videos":["cat"],"limit":10.0}`: `200 "likes":3,`,
 			`{"videos":"cat,dog"}`:            `400 not an array`,
 			`{"videos":["cat",""]}`:           `400 index 1`,
 			`{"videos":["cat",null]}`:         `400 index 1`,
@@ -229,8 +230,16 @@ func TestBodiesOfStatistics(t *testing.T) {
 		if resp, _ := g.send("GET", "/statistics", ""); resp.StatusCode != 405 || resp.Header.Get("Allow") != "OPTIONS, POST" {
 			t.Errorf("GET: got %d %v", resp.StatusCode, resp.Header)
 		}
-		if resp, body := g.get("POST", "/statistics"); resp.StatusCode != 401 {
-			t.Errorf("without a key: got %d %s", resp.StatusCode, body)
+		// Like Python's urllib, this client reads no answer before it has sent all.
+		conn, err := g.net.DialContext(w.Context(), "tcp", "gateway")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		body := listOfUUIDs(20_000)
+		_, err = fmt.Fprintf(conn, "POST /statistics HTTP/1.1\r\nHost: gateway\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+		if answer, _ := io.ReadAll(conn); err != nil || !strings.HasPrefix(string(answer), "HTTP/1.1 401") {
+			t.Errorf("without a key: got %q, %v", answer, err)
 		}
 	})
 }

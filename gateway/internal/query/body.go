@@ -45,6 +45,10 @@ func ReadBody(w http.ResponseWriter, r *http.Request, members []Parameter) (ids 
 	return ids, q, err
 }
 
+// DiscardBody reads what is left of a body. A client that sends all before it reads would otherwise see a broken
+// connection in place of a refusal.
+func DiscardBody(r *http.Request) { _, _ = io.CopyN(io.Discard, r.Body, maxBody) }
+
 func parseBody(body []byte, members []Parameter) (ids []likes.VideoID, q Args, err error) {
 	var names []string
 	for _, p := range members {
@@ -58,7 +62,7 @@ func parseBody(body []byte, members []Parameter) (ids []likes.VideoID, q Args, e
 		case string(name) == ListMember:
 			ids, err = parseList(value)
 		default:
-			value, err = rawjson.StringOrInteger(value)
+			value, err = rawjson.StringOrInteger(rawjson.TrimZeroFraction(value))
 			q = append(q, Arg{Name: string(name), Value: string(value)})
 		}
 		if err != nil {

@@ -309,9 +309,9 @@ func TestExpiredMarkers(t *testing.T) {
 
 func TestOptions(t *testing.T) {
 	for line, want := range map[string]string{
-		"p --pairs -psql --group=a":        "{true true a } [p]",
-		"p --group a --csv likes_totals x": "{false false a likes_totals} [p x]",
-		"p --group --pairs --csv= --csv":   "{true false  } [p --group --csv= --csv]",
+		"p --pairs -psql --group=a":        "{true false true a } [p]",
+		"p --group a --csv likes_totals x": "{false false false a likes_totals} [p x]",
+		"p --group --pairs --csv= --csv":   "{true false false  } [p --group --csv= --csv]",
 	} {
 		if got := fmt.Sprint(takeOptions(strings.Fields(line))); got != want {
 			t.Errorf("%s: got %s, want %s", line, got, want)
