@@ -81,7 +81,7 @@ func (w *world) likeAtRandom(random *rand.Rand, videos []likes.VideoID) (minutes
 	totals = make(map[likes.VideoID]int64)
 	at := time.Now().Truncate(24*time.Hour).AddDate(0, 0, -100)
 	for {
-		at = at.Add([]time.Duration{10, 20, 60, 180, 350, 1440, 4000}[random.IntN(7)] * pane)
+		at = at.Add(time.Duration([]int{10, 20, 60, 180, 350, 1440, 4000}[random.IntN(7)]) * pane)
 		if time.Since(at) < time.Hour {
 			break
 		}
