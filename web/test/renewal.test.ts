@@ -98,6 +98,18 @@ test('a click that was made offline is sent, although its ticket has expired by 
   expect([[...servers.pairs], shown()]).toMatchObject([['ann cat'], { liked: true, pending: false, error: undefined }])
 })
 
+test.for([0, 500])('tickets that last only seconds delay no click, with a clock that is %d ms behind', async (behind) => {
+  skew = behind
+  const { click } = await open({ source: () => ({ cat: ticket('cat', 4) }), first: () => '1.cat', count: false })
+  for (let round = 0; round < 10; round++) {
+    void click()
+    await pass(500)
+    expect([round, ...servers.pairs]).toEqual([round, 'ann cat'])
+    void click()
+    await pass(4000)
+  }
+})
+
 const faults: Record<string, TicketSource> = {
   'throws': () => Promise.reject(new Error('status 429')),
   'hangs': () => new Promise(() => undefined),

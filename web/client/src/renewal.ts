@@ -34,7 +34,7 @@ type Plan = { expiry: number; ahead: number; notBefore: number; answered: number
 // All times are in milliseconds.
 const gather = 50 // for which a call waits for more videos
 const soon = 300_000 // a ticket is renewed at most this long before it expires, or before another one that is renewed
-const worksFor = 10_000 // a new ticket that is refused sooner than this is a failure
+const worksFor = 10_000 // a new ticket that is refused sooner than this is a failure, unless it has run out
 const pause = { first: 1000, last: 60_000 }
 
 class Renewal implements Renewer {
@@ -62,7 +62,7 @@ class Renewal implements Renewer {
 
   refused(held: Held, ticket: string | undefined): void {
     const plan = this.#planOf(held)
-    if (Date.now() - plan.answered < worksFor) this.#failed(plan)
+    if (Date.now() - plan.answered < worksFor && !hasRunOut(ticket, plan.answered)) this.#failed(plan)
     else plan.failures = 0
     if (ticket && expiryOf(ticket) < Infinity) this.#refused = Math.max(this.#refused, expiryOf(ticket))
     this.plan()
@@ -160,6 +160,12 @@ const neededOf = ({ needs }: Held) => [...needs].flatMap(([use, { state }]) => (
 
 /** Reports whether the site has no ticket at all for a video. */
 const isDenied = (held: Held): boolean => held.needs.size > 0 && held.good.length + neededOf(held).length === 0
+
+/** Reports whether a ticket that was `given` at that time has lasted for a while, and up to about its expiry. */
+function hasRunOut(ticket: string | undefined, given: number): boolean {
+  const now = Date.now()
+  return !!ticket && now - given >= pause.first && given < expiryOf(ticket) && expiryOf(ticket) < now + pause.first
+}
 
 const replaces = (ticket: string, old: string): boolean => expiryOf(old) < expiryOf(ticket) && uses.every((use) => allows(ticket, use) || !allows(old, use))
 
