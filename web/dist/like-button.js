@@ -14,7 +14,7 @@ function gt(e) {
 	}, gt(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function T(e, t, n) {
+function w(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
@@ -39,9 +39,9 @@ function T(e, t, n) {
 	}) : e[t] = n, e;
 }
 // client/src/like-error.ts
-var E = class extends Error {
+var T = class extends Error {
 	constructor(e, t, n, r) {
-		super(`like counter: ${t}`), T(this, "kind", void 0), T(this, "retryAfter", void 0), T(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
+		super(`like counter: ${t}`), w(this, "kind", void 0), w(this, "retryAfter", void 0), w(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
 	}
 }, i = (e) => e?.kind === "ticket", 
 // client/src/log.ts
@@ -257,7 +257,7 @@ function v(e, t) {
 }
 var sn = /* @__PURE__ */ new WeakMap(), cn = /* @__PURE__ */ new WeakSet(), ln = class extends EventTarget {
 	constructor(e) {
-		super(), v(this, cn), T(this, "readyState", 0), T(this, "onerror", void 0), f(this, sn, new AbortController());
+		super(), v(this, cn), w(this, "readyState", 0), w(this, "onerror", void 0), f(this, sn, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
@@ -290,7 +290,7 @@ function dn(e) {
 // client/src/stream.ts
 var fn = 20, pn = 5e3, mn = 3e4, hn = 2, gn = () => !!c(() => navigator.serviceWorker.controller), _n = (e) => JSON.parse(e.data), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakSet(), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = class {
 	constructor(e, t = 5e3) {
-		v(this, cr), T(this, "works", !1), f(this, er, void 0), f(this, tr, void 0), f(this, nr, new nt()), f(this, rr, !1), f(this, ir, void 0), f(this, ar, 1e400), f(this, or, void 0), f(this, sr, void 0), f(this, lr, () => {
+		v(this, cr), w(this, "works", !1), f(this, er, void 0), f(this, tr, void 0), f(this, nr, new nt()), f(this, rr, !1), f(this, ir, void 0), f(this, ar, 1e400), f(this, or, void 0), f(this, sr, void 0), f(this, lr, () => {
 			m(rr, this) && this.open();
 		}), f(this, ur, () => {
 			h(or, this, void 0);
@@ -513,12 +513,12 @@ async function ca(e, t, n) {
 		});
 	} catch {
 		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`, n = globalThis.location?.protocol === "file:" ? "a file: serve this page over HTTP" : `this page's origin (${t})`;
-		throw new E("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow ${n}`, 0);
+		throw new T("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow ${n}`, 0);
 	}
 	let { ok: a, status: o } = i, s = await i.json().catch(() => void 0);
 	if (a && s) return s;
 	let c = o >= 400 && o < 500 && o !== 408 && o !== 429;
-	throw new E(s?.refused ? "ticket" : "failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : _e(i), o);
+	throw new T(s?.refused ? "ticket" : "failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : _e(i), o);
 }
 var la = (e) => new Promise((t, n) => {
 	let r = setTimeout(n, oa, "the function did not answer in time");
@@ -535,7 +535,7 @@ pa = [
 	hearts: /^h/
 }, ha = (e, t) => ma[t].test(e), ga = (e) => /^[a-z]?\d{1,20}\.[^\s,<]{1,64}$/.test(e), _a = (e) => 1e3 * Number(/\d+/.exec(e)) || 1e400, eo = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakSet(), no = class {
 	constructor() {
-		v(this, to), T(this, "videos", /* @__PURE__ */ new Map()), f(this, eo, /* @__PURE__ */ new Set()), T(this, "supplied", /* @__PURE__ */ new Set()), T(this, "renewal", void 0);
+		v(this, to), w(this, "videos", /* @__PURE__ */ new Map()), f(this, eo, /* @__PURE__ */ new Set()), w(this, "supplied", /* @__PURE__ */ new Set()), w(this, "renewal", void 0);
 	}
 	askAgain() {
 		for (let { needs: e } of this.videos.values()) for (let t of e.values()) t.state === "denied" && (t.state = "unmet");
@@ -560,7 +560,7 @@ pa = [
 	refuse(e, t, n, r) {
 		let i = p(to, this, ro).call(this, e);
 		if (i.bad.add(n), i.good = i.good.filter((e) => e !== n), !this.of(e, t) && !i.needs.has(t)) {
-			let a = new E("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
+			let a = new T("ticket", `video ${JSON.stringify(e)} needs a new ticket: ${r}`, void 0, 403);
 			i.needs.set(t, {
 				error: a,
 				state: this.renewal ? "asked" : "unmet"
@@ -577,7 +577,7 @@ pa = [
 			this.refuse(e, t, a, n.message.replace("like counter: ", ""));
 		}
 		let o = this.lackOf(e, t);
-		throw o && (!r || this.denies(e, t)) ? o : new E("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
+		throw o && (!r || this.denies(e, t)) ? o : new T("ticket", `video ${JSON.stringify(e)} waits for a new ticket`, 0, 403);
 	}
 	retry(e, t) {
 		this.videos.get(e)?.needs.delete(t);
@@ -630,7 +630,7 @@ async function ao(e) {
 }
 var oo = (e) => e.toISOString?.() ?? String(e), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), lo = /* @__PURE__ */ new WeakMap(), uo = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakSet(), fo = class {
 	constructor(e = "", t = 200, n) {
-		v(this, S), T(this, "tickets", new no()), f(this, so, void 0), f(this, co, void 0), f(this, lo, void 0), f(this, uo, (e) => this.tickets.of(e, "see")), h(so, this, ua(e)), h(co, this, t), h(lo, this, n);
+		v(this, S), w(this, "tickets", new no()), f(this, so, void 0), f(this, co, void 0), f(this, lo, void 0), f(this, uo, (e) => this.tickets.of(e, "see")), h(so, this, ua(e)), h(co, this, t), h(lo, this, n);
 	}
 	setTicket(e, t) {
 		this.tickets.offer(String(e), t);
@@ -725,19 +725,19 @@ function ho(e, t = {}) {
 	return `${m(so, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var go = 1e3, _o = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakMap(), ts = /* @__PURE__ */ new WeakMap(), ns = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), rs = class {
+var go = 1e3, _o = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakMap(), ts = /* @__PURE__ */ new WeakMap(), ns = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakSet(), is = class {
 	constructor(e) {
-		v(this, w), f(this, _o, void 0), f(this, es, /* @__PURE__ */ new Set()), f(this, ts, new dr({
+		v(this, rs), f(this, _o, void 0), f(this, es, /* @__PURE__ */ new Set()), f(this, ts, new dr({
 			wanted: () => m(es, this).size > 0,
-			begin: () => p(w, this, is).call(this),
-			end: () => p(w, this, as).call(this),
+			begin: () => p(rs, this, as).call(this),
+			end: () => p(rs, this, os).call(this),
 			url: () => m(_o, this).url,
 			events: {
-				feed_state: ({ stale: e }) => p(w, this, cs).call(this, e),
-				trending: (e) => p(w, this, ss).call(this, e)
+				feed_state: ({ stale: e }) => p(rs, this, ls).call(this, e),
+				trending: (e) => p(rs, this, cs).call(this, e)
 			},
-			silent: () => p(w, this, cs).call(this, !0),
-			poll: () => void p(w, this, os).call(this),
+			silent: () => p(rs, this, ls).call(this, !0),
+			poll: () => void p(rs, this, ss).call(this),
 			lowPriority: !0
 		})), f(this, ns, new nt()), f(this, C, void 0), h(_o, this, e);
 	}
@@ -748,18 +748,18 @@ var go = 1e3, _o = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakM
 		};
 	}
 };
-function is() {
+function as() {
 	m(ts, this).opened || m(ts, this).pollLater(m(ts, this).open() ? go : 0);
 }
-function as() {
+function os() {
 	m(es, this).size === 0 && h(C, this, void 0);
 }
-async function os() {
+async function ss() {
 	if (m(ts, this).works && m(C, this) || m(ns, this).waits) return;
 	let e = m(C, this);
 	try {
 		let t = await m(_o, this).request();
-		m(ns, this).worked(), m(ts, this).opened && (!m(ts, this).works || m(C, this) === e) && p(w, this, ls).call(this, t);
+		m(ns, this).worked(), m(ts, this).opened && (!m(ts, this).works || m(C, this) === e) && p(rs, this, us).call(this, t);
 	} catch (e) {
 		m(ns, this).failed(e);
 		let { cause: t, message: n } = e;
@@ -767,19 +767,19 @@ async function os() {
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0) && o("error", n), m(ts, this).works || p(w, this, cs).call(this, !0);
+		].includes(t?.status ?? 0) && o("error", n), m(ts, this).works || p(rs, this, ls).call(this, !0);
 	}
 }
-function ss(e) {
-	p(w, this, ls).call(this, aa(e));
-}
 function cs(e) {
-	m(C, this) && p(w, this, ls).call(this, {
+	p(rs, this, us).call(this, aa(e));
+}
+function ls(e) {
+	m(C, this) && p(rs, this, us).call(this, {
 		...m(C, this),
 		stale: e
 	});
 }
-function ls({ now: e, last: t, stale: n }) {
+function us({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -791,7 +791,7 @@ function ls({ now: e, last: t, stale: n }) {
 	}
 }
 // client/src/windows.ts
-var us = {
+var ds = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -804,7 +804,7 @@ var us = {
 			windows: n
 		}]
 	})
-}, ds = ({ id: e, total: t, windows: n }) => ({
+}, fs = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -812,16 +812,16 @@ var us = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = class extends si {
+}), ps = /* @__PURE__ */ new WeakMap(), ms = /* @__PURE__ */ new WeakMap(), hs = class extends si {
 	constructor(...e) {
-		super(...e), f(this, fs, -1e400), f(this, ps, void 0);
+		super(...e), f(this, ps, -1e400), f(this, ms, void 0);
 	}
 	fresh(e, t) {
-		!e && t && h(fs, this, Math.max(m(fs, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && h(ps, this, Math.max(m(ps, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + m(fs, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + m(ps, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -831,56 +831,56 @@ var us = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (m(ps, this) ?? h(ps, this, setTimeout(() => {
-			h(ps, this, void 0), this.showAll();
+		return Number.isFinite(r) && (m(ms, this) ?? h(ms, this, setTimeout(() => {
+			h(ms, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(m(ps, this)), h(ps, this, void 0);
+		super.end(), clearTimeout(m(ms, this)), h(ms, this, void 0);
 	}
 }, 
 // client/src/index.ts
-hs = (e) => console.error(e), gs = ({ totals: e, ...t }) => ({
+gs = (e) => console.error(e), _s = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), _s = /* @__PURE__ */ new WeakMap(), ec = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), rc = /* @__PURE__ */ new WeakSet(), ic = class extends fo {
+}), ec = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), rc = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakSet(), ac = class extends fo {
 	constructor(...e) {
-		super(...e), v(this, rc), f(this, _s, new ms({
-			counts: (e, t) => p(rc, this, ac).call(this, e, t),
+		super(...e), v(this, ic), f(this, ec, new hs({
+			counts: (e, t) => p(ic, this, oc).call(this, e, t),
 			cachedFor: 0,
 			tickets: this.tickets,
-			events: us,
+			events: ds,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), f(this, ec, new si({
-			counts: (e, t, n) => p(rc, this, oc).call(this, e, t, n),
+		})), f(this, tc, new si({
+			counts: (e, t, n) => p(ic, this, sc).call(this, e, t, n),
 			cachedFor: 5e3,
 			tickets: this.tickets,
 			events: {
-				...us,
-				totals: gs
+				...ds,
+				totals: _s
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => m(tc, this) ? this.stream(e, "totals") : this.stream(e)
-		})), f(this, tc, !0), f(this, nc, /* @__PURE__ */ new Map());
+			url: (e) => m(nc, this) ? this.stream(e, "totals") : this.stream(e)
+		})), f(this, nc, !0), f(this, rc, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = hs) {
-		return m(_s, this).follow(e, t, n);
+	follow(e, t, n = gs) {
+		return m(ec, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = hs, { live: r = !0 } = {}) {
-		return m(ec, this).follow(e, t, n, r);
+	followTotals(e, t, n = gs, { live: r = !0 } = {}) {
+		return m(tc, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return m(ec, this).read([String(e)], !0);
+		return m(tc, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [m(_s, this), m(ec, this)].map((t) => t.prefer(String(e)));
+		let t = [m(ec, this), m(tc, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -888,50 +888,50 @@ hs = (e) => console.error(e), gs = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = m(nc, this).get(n) ?? new rs(i);
-		return m(nc, this).set(n, a), a.follow(t);
+		}, a = m(rc, this).get(n) ?? new is(i);
+		return m(rc, this).set(n, a), a.follow(t);
 	}
 };
-async function ac(e, t) {
+async function oc(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(ds)
+		videos: n.videos.map(fs)
 	};
 }
-async function oc(e, t, n) {
+async function sc(e, t, n) {
 	try {
-		if (m(tc, this)) return gs(await this.totals(e, n));
+		if (m(nc, this)) return _s(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await p(rc, this, ac).call(this, e, t);
-	return h(tc, this, !1), r;
+	let r = await p(ic, this, oc).call(this, e, t);
+	return h(nc, this, !1), r;
 }
 // client/src/counters.ts
-var n = globalThis, sc = n[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
-function cc(e) {
-	let t = ua(e), n = sc.get(t) ?? new ic(t);
-	return sc.set(t, n), n;
+var n = globalThis, cc = n[Symbol.for("like-counter 3")] ??= /* @__PURE__ */ new Map();
+function lc(e) {
+	let t = ua(e), n = cc.get(t) ?? new ac(t);
+	return cc.set(t, n), n;
 }
 // client/src/no-gateway.ts
-var lc = (e) => [
+var uc = (e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e), uc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+].includes(e), dc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/video-element.ts
-dc = /* @__PURE__ */ new WeakMap(), fc = class extends s {
+fc = /* @__PURE__ */ new WeakMap(), pc = class extends s {
 	constructor(...e) {
-		super(...e), f(this, dc, void 0);
+		super(...e), f(this, fc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		h(dc, this, e), d(this, "video", e);
+		h(fc, this, e), d(this, "video", e);
 	}
 	get ticket() {
 		return this.getAttribute("ticket");
@@ -947,62 +947,62 @@ dc = /* @__PURE__ */ new WeakMap(), fc = class extends s {
 	}
 	get videoId() {
 		let e = this.video || void 0;
-		return e === String(m(dc, this)) ? m(dc, this) ?? e : e;
+		return e === String(m(fc, this)) ? m(fc, this) ?? e : e;
 	}
 }, 
 // client/src/like-counter-element.ts
-pc, mc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", hc = ({ cause: e, name: t }) => e instanceof Response ? lc(e.status) : t !== "Error", gc = /* @__PURE__ */ new WeakMap(), _c = /* @__PURE__ */ new WeakMap(), el = /* @__PURE__ */ new WeakMap(), tl = /* @__PURE__ */ new WeakMap(), nl = /* @__PURE__ */ new WeakSet(), r = class extends fc {
+mc, hc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", gc = ({ cause: e, name: t }) => e instanceof Response ? uc(e.status) : t !== "Error", _c = /* @__PURE__ */ new WeakMap(), el = /* @__PURE__ */ new WeakMap(), tl = /* @__PURE__ */ new WeakMap(), nl = /* @__PURE__ */ new WeakMap(), rl = /* @__PURE__ */ new WeakSet(), r = class extends pc {
 	constructor(...e) {
-		super(...e), v(this, nl), f(this, gc, void 0), f(this, _c, {}), f(this, el, {}), f(this, tl, void 0);
+		super(...e), v(this, rl), f(this, _c, void 0), f(this, el, {}), f(this, tl, {}), f(this, nl, void 0);
 	}
 	connectedCallback() {
 		re(this, [
 			"video",
 			"ticket",
 			"gateway"
-		]), this.shadowRoot || l(this, mc, ne(), u("span", "count"), document.createElement("i")), p(nl, this, rl).call(this);
+		]), this.shadowRoot || l(this, hc, ne(), u("span", "count"), document.createElement("i")), p(rl, this, il).call(this);
 	}
 	disconnectedCallback() {
-		m(gc, this)?.call(this), h(gc, this, void 0);
+		m(_c, this)?.call(this), h(_c, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && h(tl, this, oe(n)), m(gc, this) && (e === "video" || e === "gateway" || e === "live" ? p(nl, this, rl).call(this) : e === "ticket" ? p(nl, this, il).call(this) : n !== t && p(nl, this, al).call(this, m(el, this)));
+		e === "total" && h(nl, this, oe(n)), m(_c, this) && (e === "video" || e === "gateway" || e === "live" ? p(rl, this, il).call(this) : e === "ticket" ? p(rl, this, al).call(this) : n !== t && p(rl, this, ol).call(this, m(tl, this)));
 	}
 };
-function rl() {
-	m(gc, this)?.call(this);
-	let e = this.videoId, t = ua(this.gateway ?? pc.gatewayOf(this)), n = cc(t), r = m(_c, this);
-	h(_c, this, {
+function il() {
+	m(_c, this)?.call(this);
+	let e = this.videoId, t = ua(this.gateway ?? mc.gatewayOf(this)), n = lc(t), r = m(el, this);
+	h(el, this, {
 		id: e,
 		counter: n
-	}), p(nl, this, il).call(this), r.id !== void 0 && e !== r.id && h(tl, this, void 0), p(nl, this, al).call(this, e === r.id && n === r.counter ? m(el, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => p(nl, this, al).call(this, e), (e) => {
-		p(nl, this, al).call(this, {
-			...m(el, this),
-			stale: (m(el, this).total ?? m(tl, this)) !== void 0,
+	}), p(rl, this, al).call(this), r.id !== void 0 && e !== r.id && h(nl, this, void 0), p(rl, this, ol).call(this, e === r.id && n === r.counter ? m(tl, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => p(rl, this, ol).call(this, e), (e) => {
+		p(rl, this, ol).call(this, {
+			...m(tl, this),
+			stale: (m(tl, this).total ?? m(nl, this)) !== void 0,
 			error: e
-		}), pe(this, e, hc(e) ? uc(t) : void 0);
+		}), pe(this, e, gc(e) ? dc(t) : void 0);
 	}, { live: !ae(this, "live") }), a = e === void 0 ? void 0 : de(this, () => n.prefer(e));
-	h(gc, this, () => {
+	h(_c, this, () => {
 		i(), a?.();
 	});
 }
-function il() {
+function al() {
 	queueMicrotask(() => {
-		let { id: e, counter: t } = m(_c, this);
+		let { id: e, counter: t } = m(el, this);
 		e !== void 0 && t.setTicket(e, this.ticket);
 	});
 }
-function al(e) {
-	fe(this, e.error, m(el, this).error);
-	let { total: t = m(tl, this), stale: n, error: r } = h(el, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
-	i.textContent = ce(this, t), a.textContent = t === void 0 ? "" : ` ${p(nl, this, ol).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), d(this, "error", r?.message);
-}
 function ol(e) {
+	fe(this, e.error, m(tl, this).error);
+	let { total: t = m(nl, this), stale: n, error: r } = h(tl, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = ce(this, t), a.textContent = t === void 0 ? "" : ` ${p(rl, this, sl).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), d(this, "error", r?.message);
+}
+function sl(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(se(this)).select(e)}`) ?? t;
 }
-pc = r, T(r, "observedAttributes", [
+mc = r, w(r, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -1018,330 +1018,333 @@ pc = r, T(r, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), T(r, "gatewayOf", () => "");
+]), w(r, "gatewayOf", () => "");
 // client/src/renewal.ts
-function sl(e, t) {
-	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : cc(String(e));
-	n.renewal = new ru(n, t), n.askAgain();
+function cl(e, t) {
+	let { tickets: n } = typeof e == "object" && "tickets" in e ? e : lc(String(e));
+	n.renewal = new iu(n, t), n.askAgain();
 }
-var cl = 50, ll = 3e5, ul = 1e4, dl = {
+var ll = 50, ul = 3e5, dl = 1e4, fl = {
 	first: 1e3,
 	last: 6e4
-}, fl = /* @__PURE__ */ new WeakMap(), pl = /* @__PURE__ */ new WeakMap(), ml = /* @__PURE__ */ new WeakMap(), hl = /* @__PURE__ */ new WeakMap(), gl = /* @__PURE__ */ new WeakMap(), _l = /* @__PURE__ */ new WeakMap(), eu = /* @__PURE__ */ new WeakMap(), tu = /* @__PURE__ */ new WeakMap(), nu = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), ru = class {
+}, pl = /* @__PURE__ */ new WeakMap(), ml = /* @__PURE__ */ new WeakMap(), hl = /* @__PURE__ */ new WeakMap(), gl = /* @__PURE__ */ new WeakMap(), _l = /* @__PURE__ */ new WeakMap(), eu = /* @__PURE__ */ new WeakMap(), tu = /* @__PURE__ */ new WeakMap(), nu = /* @__PURE__ */ new WeakMap(), ru = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakSet(), iu = class {
 	constructor(e, t) {
-		v(this, D), f(this, fl, void 0), f(this, pl, void 0), f(this, ml, /* @__PURE__ */ new WeakMap()), f(this, hl, .2 + .8 * Math.random()), f(this, gl, 0), f(this, _l, 0), f(this, eu, !1), f(this, tu, !1), f(this, nu, void 0), h(fl, this, e), h(pl, this, t), _ && (_.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
-			h(_l, this, 0);
-			for (let t of e.videos.values()) p(D, this, su).call(this, t).notBefore = 0;
+		v(this, E), f(this, pl, void 0), f(this, ml, void 0), f(this, hl, /* @__PURE__ */ new WeakMap()), f(this, gl, .2 + .8 * Math.random()), f(this, _l, 0), f(this, eu, 0), f(this, tu, !1), f(this, nu, !1), f(this, ru, void 0), h(pl, this, e), h(ml, this, t), _ && (_.addEventListener("visibilitychange", () => this.plan()), addEventListener("online", () => {
+			h(eu, this, 0);
+			for (let t of e.videos.values()) p(E, this, cu).call(this, t).notBefore = 0;
 			this.plan();
 		}));
 	}
 	refused(e, t) {
-		let n = p(D, this, su).call(this, e);
-		Date.now() - n.answered < ul ? p(D, this, uu).call(this, n) : n.failures = 0, t && _a(t) < 1e400 && h(gl, this, Math.max(m(gl, this), _a(t))), this.plan();
+		let n = p(E, this, cu).call(this, e);
+		Date.now() - n.answered < dl && !function(e, t) {
+			let n = Date.now();
+			return !!e && n - t >= fl.first && t < _a(e) && _a(e) < n + fl.first;
+		}(t, n.answered) ? p(E, this, du).call(this, n) : n.failures = 0, t && _a(t) < 1e400 && h(_l, this, Math.max(m(_l, this), _a(t))), this.plan();
 	}
 	plan() {
-		m(tu, this) || (h(tu, this, !0), p(D, this, iu).call(this, cl));
+		m(nu, this) || (h(nu, this, !0), p(E, this, au).call(this, ll));
 	}
 	async fetch(e) {
-		let t = await la(() => m(pl, this).call(this, [...e])).then(mu).catch((e) => {
+		let t = await la(() => m(ml, this).call(this, [...e])).then(hu).catch((e) => {
 			o("warn", `like counter: no new tickets: ${String(e)}`);
 		});
 		return t ? e.map((e) => [t.get(e) || []].flat().map((e) => String(e).trim())) : void 0;
 	}
 };
-function iu(e) {
-	clearTimeout(m(nu, this)), e < 1e400 && h(nu, this, setTimeout(() => p(D, this, au).call(this), Math.min(e, dl.last)));
+function au(e) {
+	clearTimeout(m(ru, this)), e < 1e400 && h(ru, this, setTimeout(() => p(E, this, ou).call(this), Math.min(e, fl.last)));
 }
-function au() {
-	if (h(tu, this, !1), m(eu, this) || m(fl, this).renewal !== this) return;
-	let e = Date.now(), t = [...m(fl, this).videos].filter(([, e]) => e.users.size > 0 && !fu(e)), n = t.reduce((e, [, t]) => Math.min(e, p(D, this, ou).call(this, t)), 1e400);
-	if (n > e) return p(D, this, iu).call(this, n - e);
-	let r = Math.max(e, m(gl, this)) + ll;
-	h(gl, this, 0), p(D, this, cu).call(this, t.filter(([, e]) => du(e).length > 0 || p(D, this, su).call(this, e).expiry <= r));
-}
-function ou(e) {
-	let [t, { notBefore: n, ahead: r }] = [du(e), p(D, this, su).call(this, e)];
-	return _?.hidden && t.every((e) => e === "see") ? 1e400 : Math.max(m(_l, this), n, t.length > 0 ? 0 : r);
+function ou() {
+	if (h(nu, this, !1), m(tu, this) || m(pl, this).renewal !== this) return;
+	let e = Date.now(), t = [...m(pl, this).videos].filter(([, e]) => e.users.size > 0 && !pu(e)), n = t.reduce((e, [, t]) => Math.min(e, p(E, this, su).call(this, t)), 1e400);
+	if (n > e) return p(E, this, au).call(this, n - e);
+	let r = Math.max(e, m(_l, this)) + ul;
+	h(_l, this, 0), p(E, this, lu).call(this, t.filter(([, e]) => fu(e).length > 0 || p(E, this, cu).call(this, e).expiry <= r));
 }
 function su(e) {
-	let t = m(ml, this).get(e) ?? {
+	let [t, { notBefore: n, ahead: r }] = [fu(e), p(E, this, cu).call(this, e)];
+	return _?.hidden && t.every((e) => e === "see") ? 1e400 : Math.max(m(eu, this), n, t.length > 0 ? 0 : r);
+}
+function cu(e) {
+	let t = m(hl, this).get(e) ?? {
 		expiry: 0,
 		ahead: 1e400,
 		notBefore: 0,
 		answered: -1e400,
 		failures: 0
 	};
-	m(ml, this).set(e, t);
+	m(hl, this).set(e, t);
 	let n = pa.flatMap((t) => e.good.find((e) => ha(e, t)) ?? []), r = n.length > 0 ? Math.min(...n.map(_a)) : 0;
 	if (r === t.expiry) return t;
 	let i = r - Date.now();
 	return Object.assign(t, {
 		expiry: r,
-		ahead: i > ul ? r - m(hl, this) * Math.min(i / 4, ll) : 1e400
+		ahead: i > dl ? r - m(gl, this) * Math.min(i / 4, ul) : 1e400
 	});
 }
-async function cu(e) {
-	h(eu, this, !0);
+async function lu(e) {
+	h(tu, this, !0);
 	let t = await this.fetch(e.map(([e]) => e));
-	h(_l, this, 0);
+	h(eu, this, 0);
 	for (let [n, [r, i]] of e.entries()) {
-		let e = p(D, this, su).call(this, i), a = t?.[n];
-		p(D, this, lu).call(this, r, i, a) ? Object.assign(e, {
+		let e = p(E, this, cu).call(this, i), a = t?.[n];
+		p(E, this, uu).call(this, r, i, a) ? Object.assign(e, {
 			ahead: 1e400,
 			notBefore: 0,
 			answered: a.length > 0 ? Date.now() : -1e400
-		}) : p(D, this, uu).call(this, e), t || h(_l, this, Math.max(m(_l, this), e.notBefore));
+		}) : p(E, this, du).call(this, e), t || h(eu, this, Math.max(m(eu, this), e.notBefore));
 	}
-	h(eu, this, !1), this.plan();
+	h(tu, this, !1), this.plan();
 }
-function lu(e, t, n) {
+function uu(e, t, n) {
 	for (let r of n ?? []) {
-		if (m(fl, this).offer(e, r), t.good.includes(r)) for (let e of t.good) pu(r, e) && t.bad.add(e);
+		if (m(pl, this).offer(e, r), t.good.includes(r)) for (let e of t.good) mu(r, e) && t.bad.add(e);
 		t.good = t.good.filter((e) => !t.bad.has(e));
 	}
 	let r = !!n?.every(ga);
-	for (let e of du(t)) t.needs.get(e).state = r && !n.some((t) => ha(t, e)) ? "denied" : "unmet";
-	return t.needs.size > 0 && m(fl, this).tell(e), r && du(t).length === 0;
+	for (let e of fu(t)) t.needs.get(e).state = r && !n.some((t) => ha(t, e)) ? "denied" : "unmet";
+	return t.needs.size > 0 && m(pl, this).tell(e), r && fu(t).length === 0;
 }
-function uu(e) {
-	e.notBefore = Date.now() + Math.min(dl.first * 2 ** e.failures++, dl.last) * (1 + m(hl, this) / 2);
+function du(e) {
+	e.notBefore = Date.now() + Math.min(fl.first * 2 ** e.failures++, fl.last) * (1 + m(gl, this) / 2);
 }
-var du = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), fu = (e) => e.needs.size > 0 && e.good.length + du(e).length === 0, pu = (e, t) => _a(t) < _a(e) && pa.every((n) => ha(e, n) || !ha(t, n));
-function mu(e) {
+var fu = ({ needs: e }) => [...e].flatMap(([e, { state: t }]) => t === "denied" ? [] : [e]), pu = (e) => e.needs.size > 0 && e.good.length + fu(e).length === 0, mu = (e, t) => _a(t) < _a(e) && pa.every((n) => ha(e, n) || !ha(t, n));
+function hu(e) {
 	if (Object.prototype.toString.call(e) !== "[object Object]") throw Error("the function must return an object with tickets by id");
 	return new Map(Object.entries(e));
 }
 r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", r);
-var hu = 6e4, gu = 5e3, _u = {
+var gu = 6e4, _u = 5e3, ed = {
 	first: 500,
 	last: 3e4
-}, ed = 3e3, td = 6e4, nd = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), rd = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakSet(), gd = class e {
+}, td = 3e3, nd = 6e4, rd = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), fd = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), hd = class e {
 	constructor(e) {
-		v(this, P), f(this, nd, void 0), f(this, O, void 0), f(this, k, void 0), f(this, A, 0), f(this, j, "idle"), f(this, rd, void 0), f(this, M, void 0), f(this, id, void 0), f(this, ad, void 0), f(this, N, []), f(this, od, 0), f(this, sd, 0), f(this, cd, !1), f(this, ld, 1e400), f(this, ud, 0), f(this, dd, 0), f(this, fd, 0), f(this, pd, []), f(this, md, void 0), f(this, hd, void 0), h(nd, this, e);
+		v(this, F), f(this, rd, void 0), f(this, D, void 0), f(this, O, void 0), f(this, k, 0), f(this, A, "idle"), f(this, id, void 0), f(this, j, void 0), f(this, ad, void 0), f(this, od, void 0), f(this, M, []), f(this, sd, 0), f(this, cd, 0), f(this, ld, !1), f(this, ud, 1e400), f(this, dd, 0), f(this, N, 0), f(this, fd, 0), f(this, P, []), f(this, pd, void 0), f(this, md, void 0), h(rd, this, e);
 	}
 	get liked() {
-		return m(j, this) === "await" ? m(rd, this).liked : m(j, this) === "write" ? m(k, this).liked : m(O, this);
+		return m(A, this) === "await" ? m(id, this).liked : m(A, this) === "write" ? m(O, this).liked : m(D, this);
 	}
 	get pending() {
-		return m(j, this) !== "idle";
+		return m(A, this) !== "idle";
 	}
 	get unsent() {
-		return m(j, this) === "write" && m(k, this).until ? m(k, this) : void 0;
+		return m(A, this) === "write" && m(O, this).until ? m(O, this) : void 0;
 	}
 	get trace() {
 		return {
-			at: m(A, this),
+			at: m(k, this),
 			liked: this.liked,
-			receipts: m(N, this),
-			unanswered: m(j, this) === "write" || m(j, this) === "await"
+			receipts: m(M, this),
+			unanswered: m(A, this) === "write" || m(A, this) === "await"
 		};
 	}
 	get watch() {
-		let e = m(j, this) !== "write" && m(k, this)?.until;
+		let e = m(A, this) !== "write" && m(O, this)?.until;
 		return {
-			at: m(A, this),
-			click: e ? m(k, this) : void 0,
-			lost: m(pd, this)
+			at: m(k, this),
+			click: e ? m(O, this) : void 0,
+			lost: m(P, this)
 		};
 	}
 	get delayed() {
-		return m(j, this) === "write" && m(cd, this);
+		return m(A, this) === "write" && m(ld, this);
 	}
 	get slowAt() {
-		return m(j, this) === "write" && !m(cd, this) ? m(ld, this) : 1e400;
+		return m(A, this) === "write" && !m(ld, this) ? m(ud, this) : 1e400;
 	}
 	get clickError() {
-		return m(md, this);
+		return m(pd, this);
 	}
 	get readError() {
-		return m(hd, this);
+		return m(md, this);
 	}
 	get due() {
-		return m(M, this) ? 1e400 : m(j, this) === "await" ? Math.max(m(ud, this), m(rd, this).until) : m(j, this) === "write" ? m(od, this) : m(ud, this);
+		return m(j, this) ? 1e400 : m(A, this) === "await" ? Math.max(m(dd, this), m(id, this).until) : m(A, this) === "write" ? m(sd, this) : m(dd, this);
 	}
 	busy(e) {
-		return this.pending || m(pd, this).some(({ until: t }) => e < t + gu);
+		return this.pending || m(P, this).some(({ until: t }) => e < t + _u);
 	}
 	assume(e) {
-		m(O, this) ?? h(O, this, e);
+		m(D, this) ?? h(D, this, e);
 	}
 	press(e, t, n) {
-		p(P, this, ef).call(this, {
+		p(F, this, _d).call(this, {
 			liked: e,
-			at: Math.max(t, m(A, this) + 1),
+			at: Math.max(t, m(k, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t, n = !0) {
-		p(P, this, _d).call(this, e.at) && (n && p(P, this, nf).call(this, {
+		p(F, this, gd).call(this, e.at) && (n && p(F, this, tf).call(this, {
 			...e,
-			until: t + hu
-		}), p(P, this, ef).call(this, e));
+			until: t + gu
+		}), p(F, this, _d).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && m(j, this) !== "write" && p(P, this, _d).call(this, e)) {
-			if (h(A, this, e), h(k, this, void 0), h(md, this, void 0), h(N, this, [.../* @__PURE__ */ new Set([...m(N, this), ...n])]), this.hear({}), r) {
+		if (t !== void 0 && m(A, this) !== "write" && p(F, this, gd).call(this, e)) {
+			if (h(k, this, e), h(O, this, void 0), h(pd, this, void 0), h(M, this, [.../* @__PURE__ */ new Set([...m(M, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
-				h(j, this, "await"), h(rd, this, {
+				h(A, this, "await"), h(id, this, {
+					liked: t,
+					at: e,
+					until: n + _u
+				}), p(F, this, tf).call(this, {
 					liked: t,
 					at: e,
 					until: n + gu
-				}), p(P, this, nf).call(this, {
-					liked: t,
-					at: e,
-					until: n + hu
 				});
-			} else h(O, this, t), h(j, this, m(N, this).length > 0 ? "verify" : "idle");
+			} else h(D, this, t), h(A, this, m(M, this).length > 0 ? "verify" : "idle");
 		}
 	}
 	join({ at: e, click: t, lost: n }) {
-		for (let e of n) p(P, this, nf).call(this, e);
-		m(j, this) === "write" || e < m(A, this) || (e > m(A, this) && h(k, this, void 0), !t || e === m(A, this) && m(md, this) || (h(A, this, e), m(k, this) ?? h(k, this, t)));
+		for (let e of n) p(F, this, tf).call(this, e);
+		m(A, this) === "write" || e < m(k, this) || (e > m(k, this) && h(O, this, void 0), !t || e === m(k, this) && m(pd, this) || (h(k, this, e), m(O, this) ?? h(O, this, t)));
 	}
 	leave(e, t = !1) {
-		if (m(j, this) !== "write") return;
-		let n = m(k, this);
-		if (t && m(M, this)?.click === n) return;
-		m(M, this) && p(P, this, nf).call(this, {
-			...m(M, this).click,
-			until: e + hu
+		if (m(A, this) !== "write") return;
+		let n = m(O, this);
+		if (t && m(j, this)?.click === n) return;
+		m(j, this) && p(F, this, tf).call(this, {
+			...m(j, this).click,
+			until: e + gu
 		});
-		let r = m(pd, this).some(({ liked: e }) => e !== n.liked), i = m(dd, this) === 0 && e >= m(sd, this);
-		if (m(id, this)?.liked !== n.liked && (r || i)) return p(P, this, nf).call(this, {
+		let r = m(P, this).some(({ liked: e }) => e !== n.liked), i = m(N, this) === 0 && e >= m(cd, this);
+		if (m(ad, this)?.liked !== n.liked && (r || i)) return p(F, this, tf).call(this, {
 			...n,
-			until: e + hu
-		}), h(id, this, n), n;
+			until: e + gu
+		}), h(ad, this, n), n;
 	}
 	restored(t) {
-		if (m(j, this) === "write" && !t) return this;
-		let n = new e(m(nd, this));
-		return h(O, n, this.liked), h(N, n, m(N, this)), this.pending && h(j, n, "verify"), n;
+		if (m(A, this) === "write" && !t) return this;
+		let n = new e(m(rd, this));
+		return h(D, n, this.liked), h(M, n, m(M, this)), this.pending && h(A, n, "verify"), n;
 	}
 	hurry() {
-		h(od, this, m(sd, this));
+		h(sd, this, m(cd, this));
 	}
 	letGo() {
-		m(k, this) && h(k, this, {
-			liked: m(k, this).liked,
-			at: m(k, this).at
+		m(O, this) && h(O, this, {
+			liked: m(O, this).liked,
+			at: m(O, this).at
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		h(ad, this, void 0), h(ud, this, 0), t && m(N, this).push(t), n && p(P, this, nf).call(this, n), e && (m(M, this) && m(M, this).click.liked !== e.liked && (m(M, this).crossed = !0), e.at > m(A, this) || e.at === m(A, this) && (e.liked || !m(k, this)?.liked) ? (h(A, this, e.at), h(k, this, e), h(O, this, e.liked), h(md, this, void 0), h(dd, this, 0), m(M, this) || h(j, this, "idle")) : m(k, this) && m(k, this).liked !== e.liked && p(P, this, af).call(this));
+		h(od, this, void 0), h(dd, this, 0), t && m(M, this).push(t), n && p(F, this, tf).call(this, n), e && (m(j, this) && m(j, this).click.liked !== e.liked && (m(j, this).crossed = !0), e.at > m(k, this) || e.at === m(k, this) && (e.liked || !m(O, this)?.liked) ? (h(k, this, e.at), h(O, this, e), h(D, this, e.liked), h(pd, this, void 0), h(N, this, 0), m(j, this) || h(A, this, "idle")) : m(O, this) && m(O, this).liked !== e.liked && p(F, this, rf).call(this));
 	}
 	next(e) {
 		var t;
-		if (e >= this.slowAt && h(cd, this, !0), !(e < this.due)) return m(j, this) === "write" ? (h(dd, this, (t = m(dd, this), ++t)), h(ld, this, Math.min(m(ld, this), e + ed)), h(id, this, m(k, this)), h(M, this, {
-			click: m(k, this),
-			covers: m(N, this).length,
+		if (e >= this.slowAt && h(ld, this, !0), !(e < this.due)) return m(A, this) === "write" ? (h(N, this, (t = m(N, this), ++t)), h(ud, this, Math.min(m(ud, this), e + td)), h(ad, this, m(O, this)), h(j, this, {
+			click: m(O, this),
+			covers: m(M, this).length,
 			crossed: !1
-		}), { write: m(k, this) }) : (h(ud, this, 1e400), h(ad, this, { after: m(N, this)[0] }));
+		}), { write: m(O, this) }) : (h(dd, this, 1e400), h(od, this, { after: m(M, this)[0] }));
 	}
 	wrote(e, t) {
-		let { click: n, covers: r, crossed: a } = m(M, this), o = n.liked === m(k, this).liked;
-		if (h(M, this, void 0), h(id, this, void 0), h(ud, this, h(fd, this, 0)), typeof e == "string") return h(cd, this, !1), h(ld, this, 1e400), m(N, this).splice(0, r, e), h(O, this, n.liked), o && !a && h(j, this, "verify"), {
-			click: o ? m(k, this) : n,
+		let { click: n, covers: r, crossed: a } = m(j, this), o = n.liked === m(O, this).liked;
+		if (h(j, this, void 0), h(ad, this, void 0), h(dd, this, h(fd, this, 0)), typeof e == "string") return h(ld, this, !1), h(ud, this, 1e400), m(M, this).splice(0, r, e), h(D, this, n.liked), o && !a && h(A, this, "verify"), {
+			click: o ? m(O, this) : n,
 			receipt: e
 		};
 		let { retryAfter: s = 1e400 } = e;
-		i(e) || h(cd, this, !0);
-		let c = t + s < (m(k, this).until ?? 0), l = o && !c && (s > td || m(dd, this) >= 5);
-		return (c || s <= td) && (h(sd, this, t + s), h(od, this, t + (l ? s : p(P, this, of).call(this, m(dd, this), s)))), l && (h(cd, this, !1), h(j, this, "idle"), h(k, this, void 0), h(md, this, e)), s < 1e400 && e.status !== 429 && !i(e) ? { lost: p(P, this, nf).call(this, {
+		i(e) || h(ld, this, !0);
+		let c = t + s < (m(O, this).until ?? 0), l = o && !c && (s > nd || m(N, this) >= 5);
+		return (c || s <= nd) && (h(cd, this, t + s), h(sd, this, t + (l ? s : p(F, this, af).call(this, m(N, this), s)))), l && (h(ld, this, !1), h(A, this, "idle"), h(O, this, void 0), h(pd, this, e)), s < 1e400 && e.status !== 429 && !i(e) ? { lost: p(F, this, tf).call(this, {
 			...n,
-			until: t + hu
+			until: t + gu
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === m(ad, this) && (h(ad, this, void 0), h(hd, this, t instanceof E ? t : void 0), t instanceof E ? p(P, this, rf).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(O, this) ?? h(O, this, t.liked), p(P, this, rf).call(this, 0, r)) : (h(fd, this, 0), m(N, this).shift(), t.abandoned && m(N, this).length === 0 && t.liked !== m(O, this) && h(md, this, new E("failed", "the click could not be confirmed")), m(N, this).length === 0 ? p(P, this, tf).call(this, t.liked, n, r) : h(ud, this, 0)), !0);
+		return e === m(od, this) && (h(od, this, void 0), h(md, this, t instanceof T ? t : void 0), t instanceof T ? p(F, this, nf).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(D, this) ?? h(D, this, t.liked), p(F, this, nf).call(this, 0, r)) : (h(fd, this, 0), m(M, this).shift(), t.abandoned && m(M, this).length === 0 && t.liked !== m(D, this) && h(pd, this, new T("failed", "the click could not be confirmed")), m(M, this).length === 0 ? p(F, this, ef).call(this, t.liked, n, r) : h(dd, this, 0)), !0);
 	}
 };
+function gd(e) {
+	return e > m(k, this) || e === m(k, this) && m(A, this) === "await";
+}
 function _d(e) {
-	return e > m(A, this) || e === m(A, this) && m(j, this) === "await";
+	h(k, this, e.at), h(O, this, e), h(N, this, 0), this.hurry(), p(F, this, rf).call(this);
 }
-function ef(e) {
-	h(A, this, e.at), h(k, this, e), h(dd, this, 0), this.hurry(), p(P, this, af).call(this);
+function ef(e, t, n) {
+	let r = m(O, this)?.liked === !e;
+	h(D, this, e);
+	let i = m(P, this).some((n) => n.liked === e && n.at <= m(k, this) && t < n.until + 6e4);
+	if (h(P, this, m(P, this).filter(({ until: e }) => t < e)), r && i && (m(N, this) < 5 || n < (m(O, this).until ?? 0))) return h(sd, this, Math.max(m(sd, this), n + p(F, this, af).call(this, m(N, this), 0))), p(F, this, rf).call(this);
+	r && !e && this.pending && h(pd, this, new T("refused", "the like was not counted; the viewer may be at a limit")), r || h(N, this, 0), m(P, this).some((t) => t.liked !== e) && h(dd, this, n + _u), h(A, this, "idle");
 }
-function tf(e, t, n) {
-	let r = m(k, this)?.liked === !e;
-	h(O, this, e);
-	let i = m(pd, this).some((n) => n.liked === e && n.at <= m(A, this) && t < n.until + 6e4);
-	if (h(pd, this, m(pd, this).filter(({ until: e }) => t < e)), r && i && (m(dd, this) < 5 || n < (m(k, this).until ?? 0))) return h(od, this, Math.max(m(od, this), n + p(P, this, of).call(this, m(dd, this), 0))), p(P, this, af).call(this);
-	r && !e && this.pending && h(md, this, new E("refused", "the like was not counted; the viewer may be at a limit")), r || h(dd, this, 0), m(pd, this).some((t) => t.liked !== e) && h(ud, this, n + gu), h(j, this, "idle");
+function tf(e) {
+	return m(P, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(P, this, [...m(P, this).filter(({ liked: t }) => t !== e.liked), e]), e;
 }
-function nf(e) {
-	return m(pd, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || h(pd, this, [...m(pd, this).filter(({ liked: t }) => t !== e.liked), e]), e;
-}
-function rf(e, t) {
+function nf(e, t) {
 	var n;
-	(h(fd, this, (n = m(fd, this), ++n)) >= 5 || e === void 0) && h(j, this, "idle"), e !== void 0 && h(ud, this, t + p(P, this, of).call(this, m(fd, this), Math.min(e, td)));
+	(h(fd, this, (n = m(fd, this), ++n)) >= 5 || e === void 0) && h(A, this, "idle"), e !== void 0 && h(dd, this, t + p(F, this, af).call(this, m(fd, this), Math.min(e, nd)));
 }
-function af() {
-	m(j, this) !== "write" && h(ld, this, 1e400), h(j, this, "write"), h(ad, this, h(md, this, void 0));
+function rf() {
+	m(A, this) !== "write" && h(ud, this, 1e400), h(A, this, "write"), h(od, this, h(pd, this, void 0));
 }
-function of(e, t) {
-	return Math.max(t, Math.min(_u.first * 2 ** (e - 1), _u.last)) * (1 + m(nd, this).call(this) / 2);
+function af(e, t) {
+	return Math.max(t, Math.min(ed.first * 2 ** (e - 1), ed.last)) * (1 + m(rd, this).call(this) / 2);
 }
 // client/src/count.ts
-var sf = 1e4, cf = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakSet(), ff = class {
+var of = 1e4, sf = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakSet(), df = class {
 	constructor() {
-		v(this, df), f(this, cf, void 0), f(this, F, void 0), f(this, I, void 0), f(this, lf, !1), f(this, uf, void 0);
+		v(this, uf), f(this, sf, void 0), f(this, I, void 0), f(this, L, void 0), f(this, cf, !1), f(this, lf, void 0);
 	}
 	get held() {
-		return m(I, this) === void 0 ? void 0 : {
-			others: m(F, this),
-			until: m(I, this)
+		return m(L, this) === void 0 ? void 0 : {
+			others: m(I, this),
+			until: m(L, this)
 		};
 	}
 	get due() {
-		return m(I, this) ?? 1e400;
+		return m(L, this) ?? 1e400;
 	}
 	hold(e) {
-		m(F, this) ?? h(F, this, p(df, this, pf).call(this, e) ?? m(uf, this)?.others), h(I, this, 1e400);
+		m(I, this) ?? h(I, this, p(uf, this, ff).call(this, e) ?? m(lf, this)?.others), h(L, this, 1e400);
 	}
 	mark(e) {
-		m(uf, this) ?? h(uf, this, { others: m(F, this) ?? p(df, this, pf).call(this, e) });
+		m(lf, this) ?? h(lf, this, { others: m(I, this) ?? p(uf, this, ff).call(this, e) });
 	}
 	checked(e) {
-		e && m(uf, this) && this.hold(void 0), h(uf, this, void 0);
+		e && m(lf, this) && this.hold(void 0), h(lf, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		m(F, this) ?? h(F, this, m(uf, this)?.others), h(I, this, Math.max(m(I, this) ?? 0, t)), e !== void 0 && (h(F, this, Math.max(m(F, this) ?? e, e)), h(lf, this, !0));
+		m(I, this) ?? h(I, this, m(lf, this)?.others), h(L, this, Math.max(m(L, this) ?? 0, t)), e !== void 0 && (h(I, this, Math.max(m(I, this) ?? e, e)), h(cf, this, !0));
 	}
 	release() {
-		h(F, this, h(I, this, void 0)), h(lf, this, !1);
+		h(I, this, h(L, this, void 0)), h(cf, this, !1);
 	}
 	update(e, t, n) {
-		h(cf, this, e), m(I, this) !== void 0 && h(I, this, t ? 1e400 : Math.min(m(I, this), n + sf)), m(F, this) !== void 0 && e !== void 0 && (h(F, this, Math.max(m(F, this), e - 1)), m(lf, this) || h(F, this, Math.min(m(F, this), e)));
+		h(sf, this, e), m(L, this) !== void 0 && h(L, this, t ? 1e400 : Math.min(m(L, this), n + of)), m(I, this) !== void 0 && e !== void 0 && (h(I, this, Math.max(m(I, this), e - 1)), m(cf, this) || h(I, this, Math.min(m(I, this), e)));
 	}
 	agrees(e) {
-		return m(F, this) !== void 0 && e !== void 0 && this.shown(e) === m(cf, this);
+		return m(I, this) !== void 0 && e !== void 0 && this.shown(e) === m(sf, this);
 	}
 	shown(e) {
-		if (m(cf, this) === void 0) return;
+		if (m(sf, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, m(F, this) === void 0 || e === void 0 ? m(cf, this) : m(F, this) + t);
+		return Math.max(t, m(I, this) === void 0 || e === void 0 ? m(sf, this) : m(I, this) + t);
 	}
 };
-function pf(e) {
-	return m(cf, this) === void 0 || e === void 0 ? void 0 : m(cf, this) - Number(e);
+function ff(e) {
+	return m(sf, this) === void 0 || e === void 0 ? void 0 : m(sf, this) - Number(e);
 }
 // client/src/json.ts
-function mf(e) {
+function pf(e) {
 	return JSON.stringify(e, function(e) {
 		return this[e];
 	});
 }
 // client/src/kept.ts
-var hf = /* @__PURE__ */ new WeakMap(), gf = class {
+var mf = /* @__PURE__ */ new WeakMap(), hf = class {
 	constructor(e, t) {
-		f(this, hf, void 0), h(hf, this, `like-button ${e} ${t} `);
+		f(this, mf, void 0), h(mf, this, `like-button ${e} ${t} `);
 	}
 	get(e) {
-		return _f((t) => JSON.parse(t.getItem(m(hf, this) + e) ?? "")) ?? void 0;
+		return gf((t) => JSON.parse(t.getItem(m(mf, this) + e) ?? "")) ?? void 0;
 	}
 	set(e, t) {
-		let n = m(hf, this) + e;
-		return !!_f((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, mf(t)), !0));
+		let n = m(mf, this) + e;
+		return !!gf((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, pf(t)), !0));
 	}
 	sift(e) {
 		return this.names().flatMap((t) => {
@@ -1350,21 +1353,21 @@ var hf = /* @__PURE__ */ new WeakMap(), gf = class {
 		});
 	}
 	names() {
-		return (_f((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(hf, this))).map((e) => e.slice(m(hf, this).length));
+		return (gf((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(m(mf, this))).map((e) => e.slice(m(mf, this).length));
 	}
-}, _f = (e) => c(() => _ && e(localStorage)), ep = 36e5, tp = /* @__PURE__ */ new WeakMap(), np = class {
+}, gf = (e) => c(() => _ && e(localStorage)), _f = 36e5, ep = /* @__PURE__ */ new WeakMap(), tp = class {
 	constructor(e, t) {
-		f(this, tp, void 0), h(tp, this, new gf(e, "count")), this.prune(t - ep);
+		f(this, ep, void 0), h(ep, this, new hf(e, "count")), this.prune(t - _f);
 	}
 	ids() {
-		return m(tp, this).names();
+		return m(ep, this).names();
 	}
 	get(e) {
-		return m(tp, this).get(e);
+		return m(ep, this).get(e);
 	}
 	set(e, t, n, r) {
 		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? m(tp, this).set(e, n) : a && m(tp, this).set(e, {
+		a && t < (i.at ?? 0) || (n ? m(ep, this).set(e, n) : a && m(ep, this).set(e, {
 			...i,
 			until: r
 		}));
@@ -1374,441 +1377,441 @@ var hf = /* @__PURE__ */ new WeakMap(), gf = class {
 		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
 	}
 	prune(e) {
-		m(tp, this).sift(({ until: t }) => e < t);
+		m(ep, this).sift(({ until: t }) => e < t);
 	}
-}, rp = 1e4, ip = /* @__PURE__ */ new WeakMap(), ap = /* @__PURE__ */ new WeakSet(), op = class {
+}, np = 1e4, rp = /* @__PURE__ */ new WeakMap(), ip = /* @__PURE__ */ new WeakSet(), ap = class {
 	constructor(e) {
-		v(this, ap), f(this, ip, void 0), h(ip, this, new gf(e, "click"));
+		v(this, ip), f(this, rp, void 0), h(rp, this, new hf(e, "click"));
 	}
 	put(e) {
-		return p(ap, this, sp).call(this, e) || m(ip, this).set(dp(e), e);
+		return p(ip, this, op).call(this, e) || m(rp, this).set(up(e), e);
 	}
 	remove(e) {
-		p(ap, this, sp).call(this, e) || m(ip, this).set(dp(e));
+		p(ip, this, op).call(this, e) || m(rp, this).set(up(e));
 	}
 	all(e) {
-		return m(ip, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + rp));
+		return m(rp, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + np));
 	}
 };
-function sp(e) {
-	return (m(ip, this).get(dp(e))?.click?.at ?? 0) > e.click.at;
+function op(e) {
+	return (m(rp, this).get(up(e))?.click?.at ?? 0) > e.click.at;
 }
-var cp = /* @__PURE__ */ new WeakMap(), lp = class {
+var sp = /* @__PURE__ */ new WeakMap(), cp = class {
 	constructor(e) {
-		f(this, cp, void 0), h(cp, this, new gf(e, "watch"));
+		f(this, sp, void 0), h(sp, this, new hf(e, "watch"));
 	}
 	get(e, t) {
-		let n = m(cp, this).get(dp(e));
-		return n && up(n, t) ? {
+		let n = m(sp, this).get(up(e));
+		return n && lp(n, t) ? {
 			...n,
 			lost: n.lost.filter(({ until: e }) => t < e)
 		} : void 0;
 	}
 	set(e, t, n) {
-		m(cp, this).set(dp(e), up(t, n) ? {
+		m(sp, this).set(up(e), lp(t, n) ? {
 			...e,
 			...t
 		} : void 0);
 	}
 	forget(e) {
-		m(cp, this).sift(({ who: t }) => t !== e);
+		m(sp, this).sift(({ who: t }) => t !== e);
 	}
 	contested(e) {
-		return m(cp, this).sift((t) => up(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
+		return m(sp, this).sift((t) => lp(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
 	}
-}, up = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), dp = ({ who: e, id: t }) => mf([e, t]);
+}, lp = (e, t) => !!c(() => e.lost.some(({ until: e }) => t < e)), up = ({ who: e, id: t }) => pf([e, t]);
 // client/src/token.ts
-function fp(e) {
+function dp(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var pp = /* @__PURE__ */ new Set([
+var fp = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function mp(e) {
-	let t = fp(e);
-	if (!t) throw new E("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? mf(Object.entries(t).filter(([e]) => !pp.has(e))));
+function pp(e) {
+	let t = dp(e);
+	if (!t) throw new T("failed", "the function `token` returned something other than a JWT");
+	return String(t.sub ?? pf(Object.entries(t).filter(([e]) => !fp.has(e))));
 }
-var hp = 864e5, 
+var mp = 864e5, 
 // client/src/guest.ts
-gp = "\0guest", _p = 864e5, em = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), nm = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), rm = class {
+hp = "\0guest", gp = 864e5, _p = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), nm = class {
 	constructor(e) {
-		v(this, R), f(this, em, void 0), f(this, L, void 0), f(this, tm, void 0), f(this, nm, !1), h(em, this, e), h(L, this, new gf(e.gateway, "guest"));
+		v(this, z), f(this, _p, void 0), f(this, R, void 0), f(this, em, void 0), f(this, tm, !1), h(_p, this, e), h(R, this, new hf(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(sm.call(p(R, this)) ?? p(R, this, cm).call(this));
+		return !!(om.call(p(z, this)) ?? p(z, this, sm).call(this));
 	}
 	get possible() {
-		return this.exists || m(L, this).set("probe", "0".repeat(64)) && m(L, this).set("probe");
+		return this.exists || m(R, this).set("probe", "0".repeat(64)) && m(R, this).set("probe");
 	}
 	async request(e, t, n) {
-		let r = p(R, this, cm).call(this);
+		let r = p(z, this, sm).call(this);
 		try {
-			if (r) return await p(R, this, om).call(this, "pass", r.token, e, t);
+			if (r) return await p(z, this, am).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(sm.call(p(R, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(om.call(p(z, this)) ?? n)) throw e;
 		}
-		if (!sm.call(p(R, this)) && !m(L, this).set("secret", fa())) throw new E("failed", "the browser's storage is full");
-		(n || !m(tm, this)) && h(tm, this, p(R, this, am).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(tm, this, void 0)));
-		let { token: i, receipt: a } = await m(tm, this);
-		return n ? { receipt: a } : p(R, this, om).call(this, "pass", i, e, t);
+		if (!om.call(p(z, this)) && !m(R, this).set("secret", fa())) throw new T("failed", "the browser's storage is full");
+		(n || !m(em, this)) && h(em, this, p(z, this, im).call(this, n, void 0, n && /\?.*/.exec(t)?.[0]).finally(() => h(em, this, void 0)));
+		let { token: i, receipt: a } = await m(em, this);
+		return n ? { receipt: a } : p(z, this, am).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
-		m(nm, this) || !sm.call(p(R, this)) || p(R, this, cm).call(this) || (h(nm, this, !0), p(R, this, am).call(this).catch(() => void 0));
+		m(tm, this) || !om.call(p(z, this)) || p(z, this, sm).call(this) || (h(tm, this, !0), p(z, this, im).call(this).catch(() => void 0));
 	}
 	async renew() {
-		let e = p(R, this, cm).call(this);
-		e && Date.now() >= e.since + _p && await p(R, this, am).call(this, void 0, e.token);
+		let e = p(z, this, sm).call(this);
+		e && Date.now() >= e.since + gp && await p(z, this, im).call(this, void 0, e.token);
 	}
 	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...m(L, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await p(R, this, im).call(this, t, e).catch((e) => e.status === 401 || g(e));
+		let n = [...t && this.exists ? ["pass"] : [], ...m(R, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await p(z, this, rm).call(this, t, e).catch((e) => e.status === 401 || g(e));
 	}
 };
-async function im(e, t) {
+async function rm(e, t) {
 	let n = () => e === "pass" && this.exists, r = async (t, r) => {
 		if (n()) return this.request(t, r);
-		let { token: i } = p(R, this, cm).call(this, e) ?? g(new E("failed", "another tab has moved the guest", 0));
-		return p(R, this, om).call(this, e, i, t, r);
+		let { token: i } = p(z, this, sm).call(this, e) ?? g(new T("failed", "another tab has moved the guest", 0));
+		return p(z, this, am).call(this, e, i, t, r);
 	}, i, a = (e) => r("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
 		...i && { cursor: i }
 	})}`);
 	for (;;) {
-		let { likes: o, cursor: s, stale: c } = await a(p(R, this, cm).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? a() : g(e));
-		if (o.length === 0 && c) throw new E("failed", "the guest's likes may be out of date", 0);
+		let { likes: o, cursor: s, stale: c } = await a(p(z, this, sm).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? a() : g(e));
+		if (o.length === 0 && c) throw new T("failed", "the guest's likes may be out of date", 0);
 		if (o.length === 0) break;
 		let l = !1;
 		for (let { id: i } of o) {
-			let a = async () => (n() || p(R, this, cm).call(this, e)) && r("DELETE", da(i));
+			let a = async () => (n() || p(z, this, sm).call(this, e)) && r("DELETE", da(i));
 			await t(i, a) ? await a() : l = !0;
 		}
 		if (l && !s) return;
 		l && (i = s);
 	}
-	i || (await r("DELETE", ""), m(L, this).set(e), e === "pass" && m(L, this).set("secret"));
+	i || (await r("DELETE", ""), m(R, this).set(e), e === "pass" && m(R, this).set("secret"));
 }
-async function am(e, t, n = "") {
-	let [r, i] = [sm.call(p(R, this)), p(R, this, cm).call(this)], a = await m(em, this).send("POST", `/guests${n}`, t, r ? {
+async function im(e, t, n = "") {
+	let [r, i] = [om.call(p(z, this)), p(z, this, sm).call(this)], a = await m(_p, this).send("POST", `/guests${n}`, t, r ? {
 		secret: r,
 		like: e
-	} : void 0), [o, s] = [p(R, this, cm).call(this), mp(a.token)];
+	} : void 0), [o, s] = [p(z, this, sm).call(this), pp(a.token)];
 	if (o && o.token !== i?.token && !a.receipt) return { token: o.token };
-	let c = o && mp(o.token) === s;
-	return (!o || c || m(L, this).set(`former ${mp(o.token)}`, o)) && (m(L, this).set("pass", {
+	let c = o && pp(o.token) === s;
+	return (!o || c || m(R, this).set(`former ${pp(o.token)}`, o)) && (m(R, this).set("pass", {
 		...c && o,
 		...a,
 		since: Date.now()
-	}), m(L, this).set(`former ${s}`)), a;
+	}), m(R, this).set(`former ${s}`)), a;
 }
-async function om(e, t, n, r) {
-	let i = await m(em, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(R, this, cm).call(this, e), i];
-	return o && a && mp(a.token) === mp(t) && m(L, this).set(e, {
+async function am(e, t, n, r) {
+	let i = await m(_p, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(z, this, sm).call(this, e), i];
+	return o && a && pp(a.token) === pp(t) && m(R, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
-function sm() {
-	return m(L, this).get("secret");
+function om() {
+	return m(R, this).get("secret");
 }
-function cm(e = "pass") {
-	return m(L, this).get(e);
+function sm(e = "pass") {
+	return m(R, this).get(e);
 }
 // client/src/move.ts
-var lm = 5e3, um = 6e5, dm = /* @__PURE__ */ new WeakMap(), fm = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakMap(), _m = /* @__PURE__ */ new WeakMap(), eh = /* @__PURE__ */ new WeakMap(), th = /* @__PURE__ */ new WeakMap(), nh = /* @__PURE__ */ new WeakMap(), rh = /* @__PURE__ */ new WeakMap(), ih = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ah = class {
+var cm = 5e3, lm = 6e5, um = /* @__PURE__ */ new WeakMap(), dm = /* @__PURE__ */ new WeakMap(), fm = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), pm = /* @__PURE__ */ new WeakMap(), mm = /* @__PURE__ */ new WeakMap(), hm = /* @__PURE__ */ new WeakMap(), gm = /* @__PURE__ */ new WeakMap(), _m = /* @__PURE__ */ new WeakMap(), eh = /* @__PURE__ */ new WeakMap(), th = /* @__PURE__ */ new WeakMap(), nh = /* @__PURE__ */ new WeakMap(), rh = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakSet(), ih = class {
 	constructor(e, t, n) {
-		v(this, B), f(this, dm, void 0), f(this, fm, void 0), f(this, pm, void 0), f(this, z, /* @__PURE__ */ new Map()), f(this, mm, /* @__PURE__ */ new Set()), f(this, hm, /* @__PURE__ */ new Map()), f(this, gm, /* @__PURE__ */ new Set()), f(this, _m, !1), f(this, eh, void 0), f(this, th, "idle"), f(this, nh, lm), f(this, rh, void 0), f(this, ih, (e) => {
-			(e === void 0 ? oh.call(p(B, this)).length > 0 : m(z, this).has(e) && p(B, this, sh).call(this, e)) && p(B, this, uh).call(this);
-		}), h(dm, this, e), h(fm, this, t), h(pm, this, n), t.supplied.add(m(ih, this)), p(B, this, uh).call(this);
+		v(this, V), f(this, um, void 0), f(this, dm, void 0), f(this, fm, void 0), f(this, B, /* @__PURE__ */ new Map()), f(this, pm, /* @__PURE__ */ new Set()), f(this, mm, /* @__PURE__ */ new Map()), f(this, hm, /* @__PURE__ */ new Set()), f(this, gm, !1), f(this, _m, void 0), f(this, eh, "idle"), f(this, th, cm), f(this, nh, void 0), f(this, rh, (e) => {
+			(e === void 0 ? ah.call(p(V, this)).length > 0 : m(B, this).has(e) && p(V, this, oh).call(this, e)) && p(V, this, lh).call(this);
+		}), h(um, this, e), h(dm, this, t), h(fm, this, n), t.supplied.add(m(rh, this)), p(V, this, lh).call(this);
 	}
 	keeps(e) {
-		return m(z, this).has(e) && !m(mm, this).has(e);
+		return m(B, this).has(e) && !m(pm, this).has(e);
 	}
 	unlike(e) {
-		let t = e === void 0 ? [...m(z, this).keys()] : [e];
-		for (let e of t) m(mm, this).add(e);
-		return t.some((e) => m(z, this).has(e)) ? p(B, this, gh).call(this, t) : void 0;
+		let t = e === void 0 ? [...m(B, this).keys()] : [e];
+		for (let e of t) m(pm, this).add(e);
+		return t.some((e) => m(B, this).has(e)) ? p(V, this, hh).call(this, t) : void 0;
 	}
 	refresh() {
-		m(z, this).size > 0 && p(B, this, uh).call(this);
+		m(B, this).size > 0 && p(V, this, lh).call(this);
 	}
 	end() {
-		h(th, this, "ended"), m(fm, this).supplied.delete(m(ih, this)), clearTimeout(m(rh, this));
+		h(eh, this, "ended"), m(dm, this).supplied.delete(m(rh, this)), clearTimeout(m(nh, this));
 	}
 };
-function oh() {
-	return [...m(z, this).keys()].filter((e) => m(fm, this).renewal && !m(hm, this).has(e) && !p(B, this, ch).call(this, e));
+function ah() {
+	return [...m(B, this).keys()].filter((e) => m(dm, this).renewal && !m(mm, this).has(e) && !p(V, this, sh).call(this, e));
+}
+function oh(e) {
+	return [m(mm, this).get(e), m(dm, this).of(e, "like")].find((e) => e && !m(hm, this).has(e));
 }
 function sh(e) {
-	return [m(hm, this).get(e), m(fm, this).of(e, "like")].find((e) => e && !m(gm, this).has(e));
+	return m(pm, this).has(e) || !!p(V, this, oh).call(this, e);
 }
-function ch(e) {
-	return m(mm, this).has(e) || !!p(B, this, sh).call(this, e);
+function ch() {
+	if (m(eh, this) === "ended") throw m(um, this).gone();
 }
-function lh() {
-	if (m(th, this) === "ended") throw m(dm, this).gone();
+async function lh() {
+	if (m(eh, this) === "running" && h(eh, this, "outdated"), m(eh, this) !== "idle") return;
+	h(eh, this, "running"), clearTimeout(m(nh, this));
+	let e = await p(V, this, dh).call(this).catch((e) => e);
+	p(V, this, uh).call(this, e || void 0);
 }
-async function uh() {
-	if (m(th, this) === "running" && h(th, this, "outdated"), m(th, this) !== "idle") return;
-	h(th, this, "running"), clearTimeout(m(rh, this));
-	let e = await p(B, this, fh).call(this).catch((e) => e);
-	p(B, this, dh).call(this, e || void 0);
+function uh(e) {
+	if (m(eh, this) === "ended") return;
+	let t = m(eh, this) === "outdated";
+	h(eh, this, "idle"), e?.retryAfter === void 0 ? (e && m(fm, this).passed(), t && p(V, this, lh).call(this)) : (h(nh, this, setTimeout(() => void p(V, this, lh).call(this), Math.max(e.retryAfter, m(th, this)))), h(th, this, Math.min(2 * m(th, this), lm)));
 }
-function dh(e) {
-	if (m(th, this) === "ended") return;
-	let t = m(th, this) === "outdated";
-	h(th, this, "idle"), e?.retryAfter === void 0 ? (e && m(pm, this).passed(), t && p(B, this, uh).call(this)) : (h(rh, this, setTimeout(() => void p(B, this, uh).call(this), Math.max(e.retryAfter, m(nh, this)))), h(nh, this, Math.min(2 * m(nh, this), um)));
+async function dh() {
+	if (await p(V, this, fh).call(this), m(B, this).size !== 0) {
+		for (let e of await m(fm, this).check([...m(B, this).keys()])) m(pm, this).add(e);
+		if (await p(V, this, ph).call(this), [...m(B, this).keys()].some((e) => p(V, this, sh).call(this, e)) && await p(V, this, fh).call(this), ah.call(p(V, this)).length > 0) throw new T("failed", "the site has given no valid ticket for a guest's like", 0);
+	}
 }
 async function fh() {
-	if (await p(B, this, ph).call(this), m(z, this).size !== 0) {
-		for (let e of await m(pm, this).check([...m(z, this).keys()])) m(mm, this).add(e);
-		if (await p(B, this, mh).call(this), [...m(z, this).keys()].some((e) => p(B, this, ch).call(this, e)) && await p(B, this, ph).call(this), oh.call(p(B, this)).length > 0) throw new E("failed", "the site has given no valid ticket for a guest's like", 0);
-	}
+	let e = new Set(m(B, this).keys());
+	await m(um, this).adoptGuest((t, n) => (e.delete(t), p(V, this, mh).call(this, t, n))), p(V, this, ch).call(this);
+	for (let t of e) p(V, this, _h).call(this, t);
+	m(fm, this).passed();
 }
 async function ph() {
-	let e = new Set(m(z, this).keys());
-	await m(dm, this).adoptGuest((t, n) => (e.delete(t), p(B, this, hh).call(this, t, n))), p(B, this, lh).call(this);
-	for (let t of e) p(B, this, eg).call(this, t);
-	m(pm, this).passed();
-}
-async function mh() {
-	await ft(), p(B, this, lh).call(this);
-	let e = oh.call(p(B, this)), t = e.length > 0 ? await m(fm, this).renewal.fetch(e) : void 0;
+	await ft(), p(V, this, ch).call(this);
+	let e = ah.call(p(V, this)), t = e.length > 0 ? await m(dm, this).renewal.fetch(e) : void 0;
 	for (let [n, r] of t?.entries() ?? []) {
 		let t = r.find((e) => ha(e, "like"));
-		r.every(ga) && !(t && m(gm, this).has(t)) && m(hm, this).set(e[n], t);
+		r.every(ga) && !(t && m(hm, this).has(t)) && m(mm, this).set(e[n], t);
 	}
 }
-async function hh(e, t) {
-	if (m(_m, this) || h(_m, this, await m(dm, this).needsTickets()), m(_m, this) && p(B, this, _h).call(this, e, t), await ft(), p(B, this, lh).call(this), m(_m, this) && m(mm, this).has(e)) return p(B, this, eg).call(this, e), !0;
-	let n = p(B, this, sh).call(this, e);
-	if (m(_m, this) && !n) return !1;
-	let r = !m(_m, this) || Date.now() < _a(n), a = m(pm, this).give({
+async function mh(e, t) {
+	if (m(gm, this) || h(gm, this, await m(um, this).needsTickets()), m(gm, this) && p(V, this, gh).call(this, e, t), await ft(), p(V, this, ch).call(this), m(gm, this) && m(pm, this).has(e)) return p(V, this, _h).call(this, e), !0;
+	let n = p(V, this, oh).call(this, e);
+	if (m(gm, this) && !n) return !1;
+	let r = !m(gm, this) || Date.now() < _a(n), a = m(fm, this).give({
 		id: e,
 		ticket: n,
 		valid: r,
-		wanted: () => !m(mm, this).has(e),
+		wanted: () => !m(pm, this).has(e),
 		takeBack: t
 	}).catch((e) => e);
-	h(eh, this, a);
+	h(_m, this, a);
 	let o = await a;
-	if (o && i(o)) return h(_m, this, !0), m(gm, this).add(n), m(hm, this).get(e) && m(hm, this).delete(e), p(B, this, hh).call(this, e, t);
+	if (o && i(o)) return h(gm, this, !0), m(hm, this).add(n), m(mm, this).get(e) && m(mm, this).delete(e), p(V, this, mh).call(this, e, t);
 	if (o && o.status !== 404) throw o;
-	return p(B, this, eg).call(this, e), !o;
+	return p(V, this, _h).call(this, e), !o;
 }
-async function gh(e) {
-	let t = e.map((e) => m(z, this).get(e));
-	await m(eh, this);
+async function hh(e) {
+	let t = e.map((e) => m(B, this).get(e));
+	await m(_m, this);
 	for (let e of t) await e?.();
-	p(B, this, lh).call(this), p(B, this, uh).call(this);
+	p(V, this, ch).call(this), p(V, this, lh).call(this);
 }
-function _h(e, t) {
-	let n = !m(z, this).has(e);
-	m(z, this).set(e, t), n && m(pm, this).changed(e);
+function gh(e, t) {
+	let n = !m(B, this).has(e);
+	m(B, this).set(e, t), n && m(fm, this).changed(e);
 }
-function eg(e) {
-	m(z, this).delete(e) && m(pm, this).changed(e);
+function _h(e) {
+	m(B, this).delete(e) && m(fm, this).changed(e);
 }
 // client/src/pairs.ts
-var tg = 36e5, ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = class {
+var eg = 36e5, tg = /* @__PURE__ */ new WeakMap(), ng = /* @__PURE__ */ new WeakMap(), rg = class {
 	constructor(e) {
-		T(this, "receipt", void 0), f(this, ng, void 0), f(this, rg, /* @__PURE__ */ new Map()), h(ng, this, e);
+		w(this, "receipt", void 0), f(this, tg, void 0), f(this, ng, /* @__PURE__ */ new Map()), h(tg, this, e);
 	}
 	forget() {
-		this.receipt = void 0, m(rg, this).clear();
+		this.receipt = void 0, m(ng, this).clear();
 	}
 	abandoned(e, t) {
-		return t - (m(rg, this).get(e) ?? t) >= tg;
+		return t - (m(ng, this).get(e) ?? t) >= eg;
 	}
 	async write(e, t, n) {
-		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(ng, this).request(e, t ? da(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
-		if (typeof i != "string") throw new E("failed", "the answer of the API has no receipt");
+		let r = e === "PUT" ? t : void 0, { receipt: i } = await m(tg, this).request(e, t ? da(t) + ((e) => e ? `?ticket=${encodeURIComponent(e)}` : "")(r && n) : "", r);
+		if (typeof i != "string") throw new T("failed", "the answer of the API has no receipt");
 		return this.keep(i);
 	}
 	keep(e) {
-		return m(rg, this).set(e, Date.now()), this.receipt = e;
+		return m(ng, this).set(e, Date.now()), this.receipt = e;
 	}
 	async check(e, t) {
 		let { liked: n, stale: r } = await this.get(dt(e), t);
-		if (!Array.isArray(n)) throw new E("failed", "the answer of the gateway has no list of videos");
+		if (!Array.isArray(n)) throw new T("failed", "the answer of the gateway has no list of videos");
 		return {
 			liked: n,
 			stale: r
 		};
 	}
 	async get(e, t) {
-		if (!t) return m(ng, this).request("GET", `/likes?${e}`);
+		if (!t) return m(tg, this).request("GET", `/likes?${e}`);
 		let n = Date.now();
 		try {
-			let n = await m(ng, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return m(rg, this).delete(t), n;
+			let n = await m(tg, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return m(ng, this).delete(t), n;
 		} catch (r) {
 			let { status: i, message: a } = r;
 			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (m(rg, this).get(t) ?? -1e400) < tg) throw new E("failed", a, 0, i);
+			if (i === 409 && n - (m(ng, this).get(t) ?? -1e400) < eg) throw new T("failed", a, 0, i);
 			return this.get(e, void 0);
 		}
 	}
 }, 
 // client/src/site.ts
-ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakSet(), ug = class {
+ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakSet(), lg = class {
 	constructor(e = "", t) {
-		v(this, lg), T(this, "gateway", void 0), f(this, ag, void 0), f(this, og, void 0), f(this, sg, void 0), f(this, cg, void 0), this.gateway = ua(e), h(ag, this, t);
+		v(this, cg), w(this, "gateway", void 0), f(this, ig, void 0), f(this, ag, void 0), f(this, og, void 0), f(this, sg, void 0), this.gateway = ua(e), h(ig, this, t);
 	}
 	prepare() {
-		m(ag, this) === void 0 && p(lg, this, dg).call(this).catch(() => void 0);
+		m(ig, this) === void 0 && p(cg, this, ug).call(this).catch(() => void 0);
 	}
 	expire() {
-		h(sg, this, void 0);
+		h(og, this, void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await p(lg, this, dg).call(this).catch((e) => m(cg, this) ?? g(e))).guests;
-		m(og, this) ?? h(og, this, ca(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await m(og, this).catch(() => p(lg, this, dg).call(this));
-		return !!(m(cg, this) ?? h(cg, this, t)).guests;
+		if (!e) return !!(await p(cg, this, ug).call(this).catch((e) => m(sg, this) ?? g(e))).guests;
+		m(ag, this) ?? h(ag, this, ca(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await m(ag, this).catch(() => p(cg, this, ug).call(this));
+		return !!(m(sg, this) ?? h(sg, this, t)).guests;
 	}
 	async tickets() {
-		return !!(await p(lg, this, dg).call(this).catch((e) => m(cg, this) ?? (e.retryAfter === void 0 ? void 0 : g(e))))?.tickets;
+		return !!(await p(cg, this, ug).call(this).catch((e) => m(sg, this) ?? (e.retryAfter === void 0 ? void 0 : g(e))))?.tickets;
 	}
 	async send(e, t, n, r) {
 		if (e === "GET") return ca(this.gateway + t, { method: e }, n);
 		this.prepare();
-		let i = m(ag, this) ?? (m(cg, this) ?? await p(lg, this, dg).call(this)).api;
+		let i = m(ig, this) ?? (m(sg, this) ?? await p(cg, this, ug).call(this)).api;
 		return ca(ua(i) + t, {
 			method: e,
 			keepalive: !0,
-			...r && { body: mf(r) }
+			...r && { body: pf(r) }
 		}, n).catch(async (e) => {
-			if (m(ag, this) !== void 0) throw e;
+			if (m(ig, this) !== void 0) throw e;
 			this.expire();
-			let t = p(lg, this, dg).call(this).then((e) => e.api !== i, () => !1);
-			throw e.retryAfter === void 0 && await t ? new E("failed", "the API has moved", 0) : e;
+			let t = p(cg, this, ug).call(this).then((e) => e.api !== i, () => !1);
+			throw e.retryAfter === void 0 && await t ? new T("failed", "the API has moved", 0) : e;
 		});
 	}
 };
-function dg() {
-	return m(sg, this) ?? h(sg, this, ca(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(cg, this, e), (e) => (this.expire(), g(e))));
+function ug() {
+	return m(og, this) ?? h(og, this, ca(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(sg, this, e), (e) => (this.expire(), g(e))));
 }
 // client/src/session.ts
-var fg = 1e4, pg = /* @__PURE__ */ new WeakMap(), mg = /* @__PURE__ */ new WeakMap(), hg = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), gg = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), _g = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakSet(), a_ = class {
+var dg = 1e4, fg = /* @__PURE__ */ new WeakMap(), pg = /* @__PURE__ */ new WeakMap(), mg = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), hg = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), gg = /* @__PURE__ */ new WeakMap(), _g = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakSet(), i_ = class {
 	constructor(e, t, n) {
-		v(this, i_), T(this, "gateway", void 0), T(this, "who", void 0), f(this, pg, void 0), f(this, mg, void 0), f(this, hg, void 0), f(this, V, void 0), f(this, gg, void 0), f(this, H, void 0), f(this, _g, void 0), f(this, e_, !1), f(this, t_, !0), f(this, n_, !1), f(this, r_, 0), h(gg, this, new ug(e.gateway, e.api)), this.gateway = m(gg, this).gateway, h(pg, this, e), h(mg, this, t), h(hg, this, n), h(V, this, new rm(m(gg, this)));
+		v(this, r_), w(this, "gateway", void 0), w(this, "who", void 0), f(this, fg, void 0), f(this, pg, void 0), f(this, mg, void 0), f(this, H, void 0), f(this, hg, void 0), f(this, U, void 0), f(this, gg, void 0), f(this, _g, !1), f(this, e_, !0), f(this, t_, !1), f(this, n_, 0), h(hg, this, new lg(e.gateway, e.api)), this.gateway = m(hg, this).gateway, h(fg, this, e), h(pg, this, t), h(mg, this, n), h(H, this, new nm(m(hg, this)));
 	}
 	async insist() {
-		if (h(t_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (h(e_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		m(gg, this).expire(), h(H, this, void 0), clearTimeout(m(_g, this));
+		m(hg, this).expire(), h(U, this, void 0), clearTimeout(m(gg, this));
 	}
 	reset() {
-		this.expire(), p(i_, this, c_).call(this, void 0);
+		this.expire(), p(r_, this, s_).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = m(H, this) ?? h(H, this, p(i_, this, s_).call(this, p(i_, this, o_).call(this))), t = await e.catch((e) => new E("failed", `no token: ${String(e)}`, 0));
-			if (e === m(H, this) || m(H, this) === void 0 && t instanceof E) {
-				if (t instanceof E) throw this.expire(), t;
-				return p(i_, this, c_).call(this, m(pg, this).name ?? (t === "\0guest" ? "\0guest" : t ? mp(t) : null)), t;
+			let e = m(U, this) ?? h(U, this, p(r_, this, o_).call(this, p(r_, this, a_).call(this))), t = await e.catch((e) => new T("failed", `no token: ${String(e)}`, 0));
+			if (e === m(U, this) || m(U, this) === void 0 && t instanceof T) {
+				if (t instanceof T) throw this.expire(), t;
+				return p(r_, this, s_).call(this, m(fg, this).name ?? (t === "\0guest" ? "\0guest" : t ? pp(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = m(r_, this), i = () => {
-			if (this.who === null || r !== m(r_, this)) throw this.gone();
+		let r = m(n_, this), i = () => {
+			if (this.who === null || r !== m(n_, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [m(H, this), this.who === gp];
-			if (i(), s && !m(V, this).exists && e === "GET") return {
+			let a = await this.identify(), [o, s] = [m(U, this), this.who === hp];
+			if (i(), s && !m(H, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			m(hg, this).call(this) && m(gg, this).prepare();
-			let c = `/viewers/${encodeURIComponent(m(pg, this).name ?? "me")}`, l = await (s ? m(V, this).request(e, t, n) : m(gg, this).send(e, c + t, a)).catch((e) => e);
-			if (i(), !(l instanceof E)) return l;
+			m(mg, this).call(this) && m(hg, this).prepare();
+			let c = `/viewers/${encodeURIComponent(m(fg, this).name ?? "me")}`, l = await (s ? m(H, this).request(e, t, n) : m(hg, this).send(e, c + t, a)).catch((e) => e);
+			if (i(), !(l instanceof T)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === m(H, this) && (h(e_, this, !0), this.expire());
+			o === m(U, this) && (h(_g, this, !0), this.expire());
 		}
 	}
 	prepareUnlike() {
-		this.who === "\0guest" && m(V, this).fetchToken();
+		this.who === "\0guest" && m(H, this).fetchToken();
 	}
 	get hadGuest() {
-		return m(V, this).exists;
+		return m(H, this).exists;
 	}
 	needsTickets() {
-		return m(gg, this).tickets();
+		return m(hg, this).tickets();
 	}
 	async adoptGuest(e) {
-		let t = this.who === gp;
-		t && await m(V, this).renew().catch(() => void 0), await m(V, this).move(e, !t);
+		let t = this.who === hp;
+		t && await m(H, this).renew().catch(() => void 0), await m(H, this).move(e, !t);
 	}
 	gone() {
-		if (this.who !== null) return new E("failed", "the viewer has changed");
-		let e = new E("signed-out", "nobody is signed in");
-		if (m(pg, this).token) return e;
-		let t = m(V, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
-		return e.remedy = m(n_, this) ? uc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
+		if (this.who !== null) return new T("failed", "the viewer has changed");
+		let e = new T("signed-out", "nobody is signed in");
+		if (m(fg, this).token) return e;
+		let t = m(H, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
+		return e.remedy = m(t_, this) ? dc(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
 	}
 };
-async function o_() {
-	let e = m(e_, this);
-	h(e_, this, !1);
-	let t = await la(() => m(pg, this).token?.(e));
-	if (t || m(pg, this).name !== void 0 || !m(V, this).possible) return t;
-	let { exists: n } = m(V, this);
-	return h(n_, this, !1), await m(gg, this).guests(m(t_, this) && !n).catch((e) => (h(n_, this, lc(e.status)), m(n_, this) && !m(pg, this).token && o("warn", uc(this.gateway)), n || e.status !== 404 && g(e))) ? gp : t;
+async function a_() {
+	let e = m(_g, this);
+	h(_g, this, !1);
+	let t = await la(() => m(fg, this).token?.(e));
+	if (t || m(fg, this).name !== void 0 || !m(H, this).possible) return t;
+	let { exists: n } = m(H, this);
+	return h(t_, this, !1), await m(hg, this).guests(m(e_, this) && !n).catch((e) => (h(t_, this, uc(e.status)), m(t_, this) && !m(fg, this).token && o("warn", dc(this.gateway)), n || e.status !== 404 && g(e))) ? hp : t;
 }
-function s_(e) {
+function o_(e) {
 	let t = () => {
-		if (_?.hidden || !m(hg, this).call(this)) return this.expire();
-		let t = p(i_, this, o_).call(this);
+		if (_?.hidden || !m(mg, this).call(this)) return this.expire();
+		let t = p(r_, this, a_).call(this);
 		t.then(() => {
-			e === m(H, this) && (h(H, this, p(i_, this, s_).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(fg));
+			e === m(U, this) && (h(U, this, p(r_, this, o_).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(dg));
 	}, n = (n) => {
-		_ && e === m(H, this) && h(_g, this, setTimeout(t, n));
+		_ && e === m(U, this) && h(gg, this, setTimeout(t, n));
 	};
 	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = fp(e) ?? {};
-		if (typeof n != "number") return hp;
+		let { exp: n, iat: r } = dp(e) ?? {};
+		if (typeof n != "number") return mp;
 		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(hp, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+		return Math.min(mp, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
 	}(e, Date.now())), () => void 0), e;
 }
-function c_(e) {
+function s_(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && h(r_, this, (t = m(r_, this), ++t)), this.who = e, m(mg, this).call(this, n);
+	n && h(n_, this, (t = m(n_, this), ++t)), this.who = e, m(pg, this).call(this, n);
 }
 // client/src/video.ts
-var l_ = 36e5, u_ = (e) => ({
+var c_ = 36e5, l_ = (e) => ({
 	id: e,
-	choice: new gd(Math.random),
-	count: new ff(),
+	choice: new hd(Math.random),
+	count: new df(),
 	since: Date.now(),
 	followers: /* @__PURE__ */ new Set(),
 	waiters: []
-}), d_ = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, f_ = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t), p_ = (e) => !!_ && !_.hidden && !!e.choice.liked && !e.choice.pending && e.followers.size > 0 && !f_(e);
-function m_(e, t, n) {
+}), u_ = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, d_ = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t), f_ = (e) => !!_ && !_.hidden && !!e.choice.liked && !e.choice.pending && e.followers.size > 0 && !d_(e);
+function p_(e, t, n) {
 	let { choice: r, count: i } = e;
-	f_(e) || i.hold(r.liked);
+	d_(e) || i.hold(r.liked);
 	let a = t.get(e.id);
 	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
 }
-function h_(e, t, n) {
-	e.count.release(), e.since = n, g_(e, t, void 0, n);
+function m_(e, t, n) {
+	e.count.release(), e.since = n, h_(e, t, void 0, n);
 }
-function g_(e, t, n, r) {
+function h_(e, t, n, r) {
 	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
 		who: n,
 		...i,
@@ -1819,14 +1822,14 @@ function g_(e, t, n, r) {
 		until: Math.min(o.until, r + 36e5)
 	}, r));
 }
-function __({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+function g_({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	let s = a.get(e);
 	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
 		...s,
 		others: r.total - Number(s.liked)
 	}, o);
 }
-function e1(e, t, n, r, i) {
+function __(e, t, n, r, i) {
 	let { id: a, choice: o } = e;
 	if (e.watched === JSON.stringify(o.watch)) return;
 	let s = t.get({
@@ -1845,49 +1848,49 @@ function e1(e, t, n, r, i) {
 	}, i), e.watched = JSON.stringify(c);
 }
 // client/src/viewer.ts
-var t1 = 20, n1 = 200, r1 = 6e4, U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), i1 = /* @__PURE__ */ new WeakMap(), a1 = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), o1 = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), s1 = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakMap(), d1 = /* @__PURE__ */ new WeakMap(), f1 = /* @__PURE__ */ new WeakMap(), p1 = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakSet(), m1 = class {
+var e1 = 20, t1 = 200, n1 = 6e4, W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), r1 = /* @__PURE__ */ new WeakMap(), i1 = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), a1 = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), o1 = /* @__PURE__ */ new WeakMap(), s1 = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakMap(), d1 = /* @__PURE__ */ new WeakMap(), f1 = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), p1 = class {
 	constructor(e = {}) {
-		v(this, q), T(this, "counter", void 0), f(this, U, void 0), f(this, W, void 0), f(this, i1, void 0), f(this, a1, void 0), f(this, G, void 0), f(this, o1, void 0), f(this, K, /* @__PURE__ */ new Map()), f(this, s1, !1), f(this, c1, void 0), f(this, l1, void 0), f(this, u1, 1e400), f(this, d1, void 0), f(this, f1, void 0), f(this, p1, void 0), h(U, this, new a_(e, (e) => p(q, this, a0).call(this, e), () => m(K, this).size > 0)), h(W, this, new ig(m(U, this))), h(i1, this, !!e.token || e.name !== void 0), h(a1, this, new op(m(U, this).gateway)), h(G, this, new np(m(U, this).gateway, Date.now())), h(o1, this, new lp(m(U, this).gateway)), this.counter = e.counter ?? cc(m(U, this).gateway), (m(i1, this) && m(U, this).hadGuest || m(a1, this).all(Date.now()).length !== 0 || m(o1, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			m(i1, this) && p(q, this, o0).call(this, void 0), p(q, this, i0).call(this);
+		v(this, J), w(this, "counter", void 0), f(this, W, void 0), f(this, G, void 0), f(this, r1, void 0), f(this, i1, void 0), f(this, K, void 0), f(this, a1, void 0), f(this, q, /* @__PURE__ */ new Map()), f(this, o1, !1), f(this, s1, void 0), f(this, c1, void 0), f(this, l1, 1e400), f(this, u1, void 0), f(this, d1, void 0), f(this, f1, void 0), h(W, this, new i_(e, (e) => p(J, this, i0).call(this, e), () => m(q, this).size > 0)), h(G, this, new rg(m(W, this))), h(r1, this, !!e.token || e.name !== void 0), h(i1, this, new ap(m(W, this).gateway)), h(K, this, new tp(m(W, this).gateway, Date.now())), h(a1, this, new cp(m(W, this).gateway)), this.counter = e.counter ?? lc(m(W, this).gateway), (m(r1, this) && m(W, this).hadGuest || m(i1, this).all(Date.now()).length !== 0 || m(a1, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			m(r1, this) && p(J, this, a0).call(this, void 0), p(J, this, r0).call(this);
 		});
 	}
 	like(e) {
-		return p(q, this, g1).call(this, e, !0);
+		return p(J, this, h1).call(this, e, !0);
 	}
 	unlike(e) {
-		return p(q, this, g1).call(this, e, !1);
+		return p(J, this, h1).call(this, e, !1);
 	}
 	toggle(e) {
-		return p(q, this, g1).call(this, e, !m(K, this).get(String(e))?.choice.liked, Date.now() + l_);
+		return p(J, this, h1).call(this, e, !m(q, this).get(String(e))?.choice.liked, Date.now() + c_);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of lt(ot(e, g), n1)) t.push(...(await m(W, this).check(n, h1.call(p(q, this)))).liked);
+		for (let n of lt(ot(e, g), t1)) t.push(...(await m(G, this).check(n, m1.call(p(J, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return m(W, this).get(`${new URLSearchParams({
+		return m(G, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, h1.call(p(q, this)));
+		})}`, m1.call(p(J, this)));
 	}
 	async erase() {
-		let { who: e } = m(U, this);
-		for (let e of m(K, this).values()) e.choice.letGo(), p(q, this, J).call(this, e);
-		if (await Promise.all([...m(K, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), await m(f1, this)?.unlike(), e !== void 0 && e !== m(U, this).who) throw m(U, this).gone();
+		let { who: e } = m(W, this);
+		for (let e of m(q, this).values()) e.choice.letGo(), p(J, this, Y).call(this, e);
+		if (await Promise.all([...m(q, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), await m(d1, this)?.unlike(), e !== void 0 && e !== m(W, this).who) throw m(W, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await m(W, this).write("DELETE")
+			receipt: await m(G, this).write("DELETE")
 		};
-		m(G, this).prune(Date.now());
-		for (let e of m(G, this).ids()) p(q, this, _1).call(this, e);
-		p(q, this, s0).call(this), p(q, this, u0).call(this, void 0, t), p(q, this, d0).call(this, void 0, t);
+		m(K, this).prune(Date.now());
+		for (let e of m(K, this).ids()) p(J, this, g1).call(this, e);
+		p(J, this, o0).call(this), p(J, this, l0).call(this, void 0, t), p(J, this, u0).call(this, void 0, t);
 	}
 	reset() {
-		m(U, this).reset(), p(q, this, i0).call(this);
+		m(W, this).reset(), p(J, this, r0).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {}, ticket: a } = {}) {
 		let [o] = ot([e], (e) => t({
@@ -1900,14 +1903,14 @@ var t1 = 20, n1 = 200, r1 = 6e4, U = /* @__PURE__ */ new WeakMap(), W = /* @__PU
 		}));
 		if (o === void 0) return () => void 0;
 		this.counter.tickets.offer(o, a);
-		let [s, c] = [p(q, this, _1).call(this, o), {
+		let [s, c] = [p(J, this, g1).call(this, o), {
 			changed: t,
 			counts: n,
 			live: r
 		}], l = (e) => {
-			Object.assign(s, e), p(q, this, J).call(this, s);
+			Object.assign(s, e), p(J, this, Y).call(this, s);
 		};
-		s.followers.add(c), m(i1, this) && m(U, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
+		s.followers.add(c), m(r1, this) && m(W, this).who === null || s.choice.assume(i.liked), i.total !== void 0 && (s.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1918,129 +1921,129 @@ var t1 = 20, n1 = 200, r1 = 6e4, U = /* @__PURE__ */ new WeakMap(), W = /* @__PU
 				countError: void 0
 			});
 		}, (e) => l({ countError: e }), { live: r });
-		return p(q, this, J).call(this, s), () => {
-			ee(), s.followers.delete(c), p(q, this, p0).call(this, Date.now() + t1);
+		return p(J, this, Y).call(this, s), () => {
+			ee(), s.followers.delete(c), p(J, this, f0).call(this, Date.now() + e1);
 		};
 	}
 };
-function h1() {
-	return m(W, this).receipt ?? m(G, this).receipt(Date.now());
+function m1() {
+	return m(G, this).receipt ?? m(K, this).receipt(Date.now());
 }
-async function g1(e, t, n) {
+async function h1(e, t, n) {
 	let r = ot([e], g)[0];
-	m(U, this).who === null && await m(U, this).insist();
-	let { choice: i, count: a, waiters: o } = p(q, this, _1).call(this, r);
-	i.unsent && !t && m(U, this).prepareUnlike(), this.counter.tickets.retry(r, "like"), a.hold(i.liked), i.press(t, Date.now(), n);
+	m(W, this).who === null && await m(W, this).insist();
+	let { choice: i, count: a, waiters: o } = p(J, this, g1).call(this, r);
+	i.unsent && !t && m(W, this).prepareUnlike(), this.counter.tickets.retry(r, "like"), a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	p(q, this, h0).call(this);
+	p(J, this, m0).call(this);
 	let c = await s;
 	return typeof c == "boolean" ? c : g(c);
 }
-function _1(e) {
-	_ && !m(s1, this) && p(q, this, t0).call(this, _);
-	let t = m(K, this).get(e);
+function g1(e) {
+	_ && !m(o1, this) && p(J, this, e0).call(this, _);
+	let t = m(q, this).get(e);
 	if (t) return t;
-	let [n, { tickets: r }] = [u_(e), this.counter];
+	let [n, { tickets: r }] = [l_(e), this.counter];
 	return n.dropTickets = r.keep(e, () => {
-		(!r.lackOf(e, "like") || r.denies(e, "like")) && n.choice.hurry(), p(q, this, J).call(this, n);
-	}), m(K, this).set(e, n), p(q, this, e0).call(this, n), n;
+		(!r.lackOf(e, "like") || r.denies(e, "like")) && n.choice.hurry(), p(J, this, Y).call(this, n);
+	}), m(q, this).set(e, n), p(J, this, _1).call(this, n), n;
 }
-function e0(e) {
-	let { who: t } = m(U, this), n = t === void 0 && !m(i1, this) && m(G, this).get(e.id)?.who === "\0guest";
+function _1(e) {
+	let { who: t } = m(W, this), n = t === void 0 && !m(r1, this) && m(K, this).get(e.id)?.who === "\0guest";
 	{
-		let r = m(G, this), i = n ? gp : t, { choice: a, count: o, presumed: s } = e;
+		let r = m(K, this), i = n ? hp : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
-	let r = t && m(o1, this).get({
+	let r = t && m(a1, this).get({
 		who: t,
 		id: e.id
 	}, Date.now());
 	r && e.choice.join(r);
 }
-function t0(e) {
-	h(s1, this, !0);
+function e0(e) {
+	h(o1, this, !0);
 	let t = () => c(() => {
-		h(c1, this, new BroadcastChannel(`like-button ${m(U, this).gateway}`)), m(c1, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === m(U, this).who && n?.click?.liked === !1 && m(f1, this)?.unlike(t)?.catch(() => void 0), e === m(U, this).who) return n && p(q, this, d0).call(this, t, n);
-			n || p(q, this, i0).call(this);
+		h(s1, this, new BroadcastChannel(`like-button ${m(W, this).gateway}`)), m(s1, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === m(W, this).who && n?.click?.liked === !1 && m(d1, this)?.unlike(t)?.catch(() => void 0), e === m(W, this).who) return n && p(J, this, u0).call(this, t, n);
+			n || p(J, this, r0).call(this);
 		};
 	}), n = () => {
-		for (let { choice: e, count: t } of m(K, this).values()) t.mark(e.liked);
-		if (e.hidden) return p(q, this, n0).call(this, !0);
-		m(U, this).expire();
-		for (let e of m(K, this).values()) e.choice.hurry(), p(q, this, e0).call(this, e);
-		p(q, this, d0).call(this, void 0, {});
+		for (let { choice: e, count: t } of m(q, this).values()) t.mark(e.liked);
+		if (e.hidden) return p(J, this, t0).call(this, !0);
+		m(W, this).expire();
+		for (let e of m(q, this).values()) e.choice.hurry(), p(J, this, _1).call(this, e);
+		p(J, this, u0).call(this, void 0, {});
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		p(q, this, n0).call(this), m(c1, this)?.close(), h(c1, this, void 0), p(q, this, m0).call(this);
-		for (let e of m(K, this).values()) __(e, m(G, this), Date.now());
-		for (let { unsent: e } of m(K, this).values()) e && !e.who && m(a1, this).put({
+		p(J, this, t0).call(this), m(s1, this)?.close(), h(s1, this, void 0), p(J, this, p0).call(this);
+		for (let e of m(q, this).values()) g_(e, m(K, this), Date.now());
+		for (let { unsent: e } of m(q, this).values()) e && !e.who && m(i1, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (m(c1, this) || t(), n(), p(q, this, r0).call(this));
+		e && (m(s1, this) || t(), n(), p(J, this, n0).call(this));
 	});
 }
-function n0(e = !1) {
-	let { who: t } = m(U, this);
+function t0(e = !1) {
+	let { who: t } = m(W, this);
 	if (t) {
-		m(p1, this)?.call(this);
-		for (let [n, r] of m(K, this)) {
+		m(f1, this)?.call(this);
+		for (let [n, r] of m(q, this)) {
 			if (!r.choice.pending) continue;
 			let i = r.choice.leave(Date.now(), e);
-			i && p(q, this, g0).call(this, n, i).catch(() => void 0), e1(r, m(o1, this), t, this.counter.tickets.of(n, "like"), Date.now());
-			for (let e of r.choice.watch.lost) p(q, this, u0).call(this, n, { lost: e });
+			i && p(J, this, h0).call(this, n, i).catch(() => void 0), __(r, m(a1, this), t, this.counter.tickets.of(n, "like"), Date.now());
+			for (let e of r.choice.watch.lost) p(J, this, l0).call(this, n, { lost: e });
 		}
 	}
+}
+function n0() {
+	for (let e of m(q, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(J, this, _1).call(this, e), p(J, this, Y).call(this, e);
+	let { who: e } = m(W, this);
+	e && p(J, this, a0).call(this, e), p(J, this, o0).call(this), m(d1, this)?.refresh(), m(W, this).identify().then(() => m(r1, this) && m(W, this).who && p(J, this, a0).call(this, void 0), () => void 0);
 }
 function r0() {
-	for (let e of m(K, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(q, this, e0).call(this, e), p(q, this, J).call(this, e);
-	let { who: e } = m(U, this);
-	e && p(q, this, o0).call(this, e), p(q, this, s0).call(this), m(f1, this)?.refresh(), m(U, this).identify().then(() => m(i1, this) && m(U, this).who && p(q, this, o0).call(this, void 0), () => void 0);
+	m(W, this).expire(), m(W, this).identify().catch(() => void 0);
 }
-function i0() {
-	m(U, this).expire(), m(U, this).identify().catch(() => void 0);
-}
-function a0(e) {
-	let { who: t } = m(U, this);
-	if (m(f1, this)?.end(), h(f1, this, void 0), t !== void 0 && p(q, this, u0).call(this), e) {
-		m(W, this).forget(), this.counter.tickets.askAgain();
-		for (let e of m(K, this).values()) {
-			for (let t of e.waiters.splice(0)) t(m(U, this).gone());
+function i0(e) {
+	let { who: t } = m(W, this);
+	if (m(d1, this)?.end(), h(d1, this, void 0), t !== void 0 && p(J, this, l0).call(this), e) {
+		m(G, this).forget(), this.counter.tickets.askAgain();
+		for (let e of m(q, this).values()) {
+			for (let t of e.waiters.splice(0)) t(m(W, this).gone());
 			let { liked: t, pending: n } = e.choice;
-			e.choice = new gd(Math.random), !m(i1, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new ff(), f_(e) || e.count.mark(void 0);
+			e.choice = new hd(Math.random), !m(r1, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new df(), d_(e) || e.count.mark(void 0);
 		}
 	}
-	for (let e of m(K, this).values()) p(q, this, e0).call(this, e), p(q, this, J).call(this, e);
-	t && (m(i1, this) && p(q, this, o0).call(this, void 0), p(q, this, o0).call(this, t), p(q, this, s0).call(this), t !== "\0guest" && m(o1, this).forget(gp), h(f1, this, p(q, this, c0).call(this, t)));
+	for (let e of m(q, this).values()) p(J, this, _1).call(this, e), p(J, this, Y).call(this, e);
+	t && (m(r1, this) && p(J, this, a0).call(this, void 0), p(J, this, a0).call(this, t), p(J, this, o0).call(this), t !== "\0guest" && m(a1, this).forget(hp), h(d1, this, p(J, this, s0).call(this, t)));
 }
-function o0(e) {
+function a0(e) {
 	let t = Date.now();
-	for (let n of m(a1, this).all(t).filter(({ who: t }) => t === e)) {
+	for (let n of m(i1, this).all(t).filter(({ who: t }) => t === e)) {
 		this.counter.tickets.offer(n.id, n.ticket);
-		let e = p(q, this, _1).call(this, n.id);
-		n.who !== m(U, this).who && m(a1, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(U, this).who), p(q, this, J).call(this, e);
+		let e = p(J, this, g1).call(this, n.id);
+		n.who !== m(W, this).who && m(i1, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === m(W, this).who), p(J, this, Y).call(this, e);
 	}
 }
-function s0() {
-	for (let { who: e, id: t, ticket: n } of m(o1, this).contested(Date.now())) e === m(U, this).who && (this.counter.tickets.offer(t, n), p(q, this, J).call(this, p(q, this, _1).call(this, t)));
+function o0() {
+	for (let { who: e, id: t, ticket: n } of m(a1, this).contested(Date.now())) e === m(W, this).who && (this.counter.tickets.offer(t, n), p(J, this, Y).call(this, p(J, this, g1).call(this, t)));
 }
-function c0(e) {
-	return new ah(m(U, this), this.counter.tickets, {
-		give: (t) => p(q, this, l0).call(this, e, t),
+function s0(e) {
+	return new ih(m(W, this), this.counter.tickets, {
+		give: (t) => p(J, this, c0).call(this, e, t),
 		check: (e) => this.check(e),
-		changed: (e) => p(q, this, d0).call(this, e, {}),
-		passed: () => e !== "\0guest" && p(q, this, o0).call(this, "\0guest")
+		changed: (e) => p(J, this, u0).call(this, e, {}),
+		passed: () => e !== "\0guest" && p(J, this, a0).call(this, "\0guest")
 	});
 }
-async function l0(e, { id: t, ticket: n, valid: r, wanted: i, takeBack: a }) {
+async function c0(e, { id: t, ticket: n, valid: r, wanted: i, takeBack: a }) {
 	let o = Date.now();
-	_ && !m(s1, this) && p(q, this, t0).call(this, _);
+	_ && !m(o1, this) && p(J, this, e0).call(this, _);
 	let s = () => {
-		h(p1, this, void 0), e === m(U, this).who && i() && m(a1, this).put({
+		h(f1, this, void 0), e === m(W, this).who && i() && m(i1, this).put({
 			who: e,
 			id: t,
 			click: {
@@ -2049,44 +2052,44 @@ async function l0(e, { id: t, ticket: n, valid: r, wanted: i, takeBack: a }) {
 				until: Date.now() + 36e5
 			},
 			ticket: n
-		}) && (a().catch(() => void 0), p(q, this, o0).call(this, e));
+		}) && (a().catch(() => void 0), p(J, this, a0).call(this, e));
 	};
-	h(p1, this, r ? s : void 0);
+	h(f1, this, r ? s : void 0);
 	try {
-		let e = await m(W, this).write("PUT", t, n);
-		r || h(p1, this, s), p(q, this, u0).call(this, t, { receipt: e }), p(q, this, d0).call(this, t, { receipt: e });
-		let { liked: i } = await m(W, this).check([t], e);
-		if (!i.includes(t)) throw new E("refused", "the viewer may be at a limit", um);
-		h(p1, this, void 0);
+		let e = await m(G, this).write("PUT", t, n);
+		r || h(f1, this, s), p(J, this, l0).call(this, t, { receipt: e }), p(J, this, u0).call(this, t, { receipt: e });
+		let { liked: i } = await m(G, this).check([t], e);
+		if (!i.includes(t)) throw new T("refused", "the viewer may be at a limit", lm);
+		h(f1, this, void 0);
 	} catch (e) {
 		let { kind: t, status: n } = e;
-		throw (t === "refused" || t === "ticket" || n === 404 || n === 429) && h(p1, this, void 0), e;
+		throw (t === "refused" || t === "ticket" || n === 404 || n === 429) && h(f1, this, void 0), e;
 	}
 }
-function u0(e, t) {
-	m(c1, this)?.postMessage({
-		who: m(U, this).who,
+function l0(e, t) {
+	m(s1, this)?.postMessage({
+		who: m(W, this).who,
 		id: e,
 		news: t
 	});
 }
-function d0(e, t) {
-	t.receipt && m(W, this).keep(t.receipt);
-	for (let [n, r] of m(K, this)) {
+function u0(e, t) {
+	t.receipt && m(G, this).keep(t.receipt);
+	for (let [n, r] of m(q, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? m_(r, m(G, this), m(U, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(q, this, J).call(this, r);
+		i && t.click ? p_(r, m(K, this), m(W, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(J, this, Y).call(this, r);
 	}
 }
-function J(e) {
+function Y(e) {
 	let [{ choice: t, count: n }, { who: r }, a] = [
 		e,
-		m(U, this),
+		m(W, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, a), g_(e, m(G, this), r, a);
+	n.update(e.likes?.total, t.pending, a), h_(e, m(K, this), r, a);
 	let { tickets: o } = this.counter;
-	r && e1(e, m(o1, this), r, o.of(e.id, "like"), a), function(e, t, n, r) {
+	r && __(e, m(a1, this), r, o.of(e.id, "like"), a), function(e, t, n, r) {
 		let i = e.choice.unsent;
 		(i !== e.unsent?.click || i && (n !== e.unsent?.who || r !== e.unsent?.ticket)) && (e.unsent && t.remove(e.unsent), e.unsent = i && {
 			who: n,
@@ -2094,7 +2097,7 @@ function J(e) {
 			click: i,
 			ticket: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, m(a1, this), m(i1, this) ? r ?? void 0 : gp, o.of(e.id, "like")), p(q, this, p0).call(this, Math.max(a + t1, Math.min(t.due, t.slowAt, d_(e)))), p_(e) && (m(d1, this) ?? h(d1, this, setTimeout(() => p(q, this, f0).call(this), r1))), function(e, t, n) {
+	}(e, m(i1, this), m(r1, this) ? r ?? void 0 : hp, o.of(e.id, "like")), p(J, this, f0).call(this, Math.max(a + e1, Math.min(t.due, t.slowAt, u_(e)))), f_(e) && (m(u1, this) ?? h(u1, this, setTimeout(() => p(J, this, d0).call(this), n1))), function(e, t, n) {
 		let { choice: r, count: a, likes: o, countError: s, followers: c, presumed: l } = e, { liked: ee, pending: te, delayed: u, clickError: ne, readError: re } = r;
 		if (!te) for (let t of e.waiters.splice(0)) t(ne ?? !!ee);
 		let d = a.shown(l && !te ? l.liked : ee), ie = n ?? [
@@ -2113,107 +2116,107 @@ function J(e) {
 		for (let e of [...c]) Object.entries(ae).every(([t, n]) => e.last?.[t] === n) || (e.last = ae, queueMicrotask(() => c.has(e) && e.changed(ae)));
 	}(e, r === null, o.errorOf(e.id, "like", "see"));
 }
-function f0() {
-	h(d1, this, void 0);
-	for (let e of [...m(K, this).values()].filter(p_)) e.count.mark(!0), e.choice.hear({}), p(q, this, J).call(this, e);
+function d0() {
+	h(u1, this, void 0);
+	for (let e of [...m(q, this).values()].filter(f_)) e.count.mark(!0), e.choice.hear({}), p(J, this, Y).call(this, e);
 }
-function p0(e) {
-	e >= m(u1, this) || (p(q, this, m0).call(this), h(u1, this, e), h(l1, this, setTimeout(() => p(q, this, h0).call(this), e - Date.now())));
+function f0(e) {
+	e >= m(l1, this) || (p(J, this, p0).call(this), h(l1, this, e), h(c1, this, setTimeout(() => p(J, this, m0).call(this), e - Date.now())));
+}
+function p0() {
+	clearTimeout(m(c1, this)), h(l1, this, 1e400);
 }
 function m0() {
-	clearTimeout(m(l1, this)), h(u1, this, 1e400);
-}
-function h0() {
-	p(q, this, m0).call(this);
+	p(J, this, p0).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
-	for (let [n, r] of m(K, this)) {
+	for (let [n, r] of m(q, this)) {
 		let { choice: i, followers: a } = r;
 		if (a.size === 0 && !i.busy(e)) {
-			r.dropTickets(), m(K, this).delete(n);
+			r.dropTickets(), m(q, this).delete(n);
 			continue;
 		}
-		e >= d_(r) && p(q, this, _0).call(this, r);
+		e >= u_(r) && p(J, this, g0).call(this, r);
 		let s = i.next(e);
-		s && "write" in s ? p(q, this, g0).call(this, n, s.write).catch((e) => e).then((e) => {
+		s && "write" in s ? p(J, this, h0).call(this, n, s.write).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && p(q, this, u0).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(q, this, J).call(this, r);
-		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(q, this, J).call(this, r);
+			t && p(J, this, l0).call(this, n, t), _ && i.delayed && i.unsent && o("warn", e.message), p(J, this, Y).call(this, r);
+		}) : s && t.set(s.after, (t.get(s.after) ?? /* @__PURE__ */ new Map()).set(n, s)), p(J, this, Y).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of lt([...n.keys()], n1)) p(q, this, ev).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of lt([...n.keys()], t1)) p(J, this, _0).call(this, t, n, e);
 }
-async function g0(e, { liked: t, until: n }) {
-	let r = !t && m(f1, this)?.unlike(e);
-	if (r && await r, !t) return m(W, this).write("DELETE", e);
+async function h0(e, { liked: t, until: n }) {
+	let r = !t && m(d1, this)?.unlike(e);
+	if (r && await r, !t) return m(G, this).write("DELETE", e);
 	let { tickets: i } = this.counter;
-	return i.spend(e, "like", (t) => m(W, this).write("PUT", e, t), !!(n ?? i.renewal));
+	return i.spend(e, "like", (t) => m(G, this).write("PUT", e, t), !!(n ?? i.renewal));
 }
-async function _0(e) {
+async function g0(e) {
 	let { id: t, choice: n, count: r } = e;
-	if (f_(e) && r.agrees(n.liked)) return h_(e, m(G, this), Date.now());
+	if (d_(e) && r.agrees(n.liked)) return m_(e, m(K, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [m(W, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(W, this).receipt;
-	o && s && h_(e, m(G, this), Date.now()), p(q, this, J).call(this, e);
+	let [{ receipt: i }, { liked: a }] = [m(G, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(G, this).receipt;
+	o && s && m_(e, m(K, this), Date.now()), p(J, this, Y).call(this, e);
 }
-async function ev(e, t, n) {
-	let r = Date.now(), i = await m(W, this).check(e, n).catch((e) => e), a = !!n && m(W, this).abandoned(n, r);
+async function _0(e, t, n) {
+	let r = Date.now(), i = await m(G, this).check(e, n).catch((e) => e), a = !!n && m(G, this).abandoned(n, r);
 	for (let n of e) {
-		let e = i instanceof E ? i : {
-			liked: i.liked.includes(n) || !!m(f1, this)?.keeps(n),
+		let e = i instanceof T ? i : {
+			liked: i.liked.includes(n) || !!m(d1, this)?.keeps(n),
 			stale: i.stale,
 			abandoned: a
-		}, o = m(K, this).get(n);
+		}, o = m(q, this).get(n);
 		if (!o) continue;
 		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(q, this, J).call(this, o), c.held?.others === void 0 && d_(o) < 1e400 && this.counter.refresh?.(n);
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(J, this, Y).call(this, o), c.held?.others === void 0 && u_(o) < 1e400 && this.counter.refresh?.(n);
 	}
 }
 // client/src/default-viewers.ts
-var tv = globalThis, nv = tv[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
-function rv(e) {
-	let t = ua(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = nv.get(t) ?? new m1({ gateway: t });
-	return nv.set(t, n), n;
+var ev = globalThis, tv = ev[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function nv(e) {
+	let t = ua(c(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = tv.get(t) ?? new p1({ gateway: t });
+	return tv.set(t, n), n;
 }
 // client/src/message.ts
-var iv = "[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}", av = 1e4, ov = 4, sv = /* @__PURE__ */ new WeakMap(), cv = /* @__PURE__ */ new WeakMap(), lv = /* @__PURE__ */ new WeakMap(), uv = /* @__PURE__ */ new WeakMap(), dv = /* @__PURE__ */ new WeakSet(), fv = class {
+var rv = "[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}", iv = 1e4, av = 4, ov = /* @__PURE__ */ new WeakMap(), sv = /* @__PURE__ */ new WeakMap(), cv = /* @__PURE__ */ new WeakMap(), lv = /* @__PURE__ */ new WeakMap(), uv = /* @__PURE__ */ new WeakSet(), dv = class {
 	constructor(e) {
-		v(this, dv), T(this, "region", u("div", "status")), f(this, sv, u("span", "message")), f(this, cv, void 0), f(this, lv, void 0), f(this, uv, 0), h(cv, this, e), this.region.setAttribute("role", "status"), this.region.append(m(sv, this));
+		v(this, uv), w(this, "region", u("div", "status")), f(this, ov, u("span", "message")), f(this, sv, void 0), f(this, cv, void 0), f(this, lv, 0), h(sv, this, e), this.region.setAttribute("role", "status"), this.region.append(m(ov, this));
 	}
 	say(e) {
-		if (clearTimeout(m(lv, this)), m(uv, this) && cancelAnimationFrame(m(uv, this)), m(sv, this).textContent = "", !e) return m(sv, this).removeAttribute("popover");
-		h(lv, this, setTimeout(() => this.say(""), av)), "showPopover" in m(sv, this) && getComputedStyle(m(sv, this)).position === "fixed" && p(dv, this, pv).call(this), m(sv, this).textContent = e;
+		if (clearTimeout(m(cv, this)), m(lv, this) && cancelAnimationFrame(m(lv, this)), m(ov, this).textContent = "", !e) return m(ov, this).removeAttribute("popover");
+		h(cv, this, setTimeout(() => this.say(""), iv)), "showPopover" in m(ov, this) && getComputedStyle(m(ov, this)).position === "fixed" && p(uv, this, fv).call(this), m(ov, this).textContent = e;
 	}
 };
-function pv() {
-	let e = m(sv, this);
-	if (h(uv, this, requestAnimationFrame(() => p(dv, this, pv).call(this))), !e.isConnected) return;
+function fv() {
+	let e = m(ov, this);
+	if (h(lv, this, requestAnimationFrame(() => p(uv, this, fv).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = m(cv, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - ov);
-	e.style.setProperty("--x", `${Math.max(ov, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = m(sv, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - av);
+	e.style.setProperty("--x", `${Math.max(av, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var mv = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}" + iv + "@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", hv = {
+var pv = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}" + rv + "@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", mv = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like.",
 	ticket: "Reload the page to like."
-}, gv = /* @__PURE__ */ new Set(), _v, ey = /* @__PURE__ */ new WeakMap(), ty = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakMap(), sy = /* @__PURE__ */ new WeakMap(), cy = /* @__PURE__ */ new WeakMap(), ly = /* @__PURE__ */ new WeakMap(), uy = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), dy = class extends fc {
+}, hv = /* @__PURE__ */ new Set(), gv, _v = /* @__PURE__ */ new WeakMap(), ey = /* @__PURE__ */ new WeakMap(), ty = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakMap(), sy = /* @__PURE__ */ new WeakMap(), cy = /* @__PURE__ */ new WeakMap(), ly = /* @__PURE__ */ new WeakMap(), uy = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), dy = class extends pc {
 	constructor(...e) {
-		super(...e), v(this, X), f(this, ey, void 0), f(this, ty, void 0), f(this, ny, {}), f(this, ry, {}), f(this, iy, !1), f(this, ay, {}), f(this, Y, {}), f(this, oy, !1), f(this, sy, !1), f(this, cy, void 0), f(this, ly, void 0), f(this, uy, void 0);
+		super(...e), v(this, X), f(this, _v, void 0), f(this, ey, void 0), f(this, ty, {}), f(this, ny, {}), f(this, ry, !1), f(this, iy, {}), f(this, ay, {}), f(this, oy, !1), f(this, sy, !1), f(this, cy, void 0), f(this, ly, void 0), f(this, uy, void 0);
 	}
 	static get viewer() {
-		return _v;
+		return gv;
 	}
 	static set viewer(e) {
-		_v = e;
-		for (let e of gv) p(X, e, my).call(e);
+		gv = e;
+		for (let e of hv) p(X, e, my).call(e);
 	}
 	get viewer() {
-		return m(ey, this) ? m(ey, this) : _v && !((e) => [...nv.values()].includes(e))(_v) || this.gateway === null ? _v : rv(this.gateway);
+		return m(_v, this) ? m(_v, this) : gv && !((e) => [...tv.values()].includes(e))(gv) || this.gateway === null ? gv : nv(this.gateway);
 	}
 	set viewer(e) {
-		e !== m(ey, this) && (h(ey, this, e), p(X, this, my).call(this));
+		e !== m(_v, this) && (h(_v, this, e), p(X, this, my).call(this));
 	}
 	get disabled() {
 		return this.hasAttribute("disabled");
@@ -2238,19 +2241,19 @@ var mv = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"gateway",
 			"viewer",
 			"disabled"
-		]), m(ty, this) ?? h(ty, this, p(X, this, fy).call(this)), gv.add(this), p(X, this, hy).call(this);
+		]), m(ey, this) ?? h(ey, this, p(X, this, fy).call(this)), hv.add(this), p(X, this, hy).call(this);
 	}
 	disconnectedCallback() {
-		gv.delete(this), p(X, this, my).call(this);
+		hv.delete(this), p(X, this, my).call(this);
 	}
 	formDisabledCallback() {
-		m(ty, this) && (m(ty, this).button.disabled = this.disabled || this.matches(":disabled"));
+		m(ey, this) && (m(ey, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		m(oy, this) || (e === "disabled" && !ie(n) && (this.disabled = !1), e === "pressed" && (m(ry, this).liked = h(iy, this, ie(n))), e === "total" && (m(ry, this).total = oe(n)), p(X, this, my).call(this));
+		m(oy, this) || (e === "disabled" && !ie(n) && (this.disabled = !1), e === "pressed" && (m(ny, this).liked = h(ry, this, ie(n))), e === "total" && (m(ny, this).total = oe(n)), p(X, this, my).call(this));
 	}
 	focus(e) {
-		m(ty, this)?.button.focus(e);
+		m(ey, this)?.button.focus(e);
 	}
 };
 function fy() {
@@ -2259,16 +2262,16 @@ function fy() {
 		heart: ne(),
 		label: u("span", "label"),
 		count: u("span", "count"),
-		message: new fv(e)
+		message: new dv(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => p(X, this, e2).call(this, e), l(this, mv, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => p(X, this, e2).call(this, e), l(this, pv, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
 		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p(X, this, e2).call(this, t);
 	}), t;
 }
 function py() {
-	let { button: e, label: t } = m(ty, this);
+	let { button: e, label: t } = m(ey, this);
 	t.textContent = this.getAttribute("label") || "Like", d(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
 function my() {
@@ -2278,25 +2281,25 @@ function my() {
 }
 function hy() {
 	let e = m(ly, this);
-	if (m(uy, this)?.call(this), h(ly, this, h(uy, this, void 0)), !gv.has(this)) return e && h(ay, this, {
-		liked: m(Y, this).liked,
-		total: m(Y, this).total
+	if (m(uy, this)?.call(this), h(ly, this, h(uy, this, void 0)), !hv.has(this)) return e && h(iy, this, {
+		liked: m(ay, this).liked,
+		total: m(ay, this).total
 	}), e?.();
 	let [t, n, r, i] = [
 		this.videoId,
 		this.viewer,
-		m(ny, this),
+		m(ty, this),
 		gy.call(p(X, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? m(ry, this) : {
-		...m(ay, this),
-		...m(ry, this)
+	], a = r.id !== void 0 && t !== r.id, o = a ? m(ny, this) : {
+		...m(iy, this),
+		...m(ny, this)
 	};
-	m(ry, this).total !== void 0 && (o.liked ??= m(iy, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(Y, this).total) ?? o.total);
+	m(ny, this).total !== void 0 && (o.liked ??= m(ry, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(ay, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || p(X, this, r2).call(this, ""), h(ny, this, {
+	s || p(X, this, r2).call(this, ""), h(ty, this, {
 		id: t,
 		viewer: n
-	}), h(ay, this, o), h(ry, this, {}), p(X, this, py).call(this), this.formDisabledCallback(), p(X, this, _y).call(this, s ? m(Y, this) : o), t !== void 0 && n && (h(ly, this, n.follow(t, (e) => p(X, this, _y).call(this, e), {
+	}), h(iy, this, o), h(ny, this, {}), p(X, this, py).call(this), this.formDisabledCallback(), p(X, this, _y).call(this, s ? m(ay, this) : o), t !== void 0 && n && (h(ly, this, n.follow(t, (e) => p(X, this, _y).call(this, e), {
 		count: i,
 		live: !ae(this, "live"),
 		initial: o,
@@ -2307,8 +2310,8 @@ function gy() {
 	return !ae(this, "count");
 }
 function _y(e) {
-	let { liked: t, total: n, stale: r, pending: a, delayed: o, signedOut: s, error: c } = e, { button: l, heart: ee, count: te } = m(ty, this), u = m(Y, this);
-	h(Y, this, e), d(l, "aria-pressed", !!t), d(ee, "fill", t ? "currentColor" : "none"), te.textContent = gy.call(p(X, this)) ? ce(this, n) : "", h(oy, this, !0);
+	let { liked: t, total: n, stale: r, pending: a, delayed: o, signedOut: s, error: c } = e, { button: l, heart: ee, count: te } = m(ey, this), u = m(ay, this);
+	h(ay, this, e), d(l, "aria-pressed", !!t), d(ee, "fill", t ? "currentColor" : "none"), te.textContent = gy.call(p(X, this)) ? ce(this, n) : "", h(oy, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: a,
@@ -2324,17 +2327,17 @@ function e2(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
 	})(e), m(sy, this) && p(X, this, hy).call(this);
-	let { id: t, viewer: n } = m(ny, this);
+	let { id: t, viewer: n } = m(ty, this);
 	if (p(X, this, t2).call(this), t === void 0 || !n) return p(X, this, _y).call(this, {
-		...m(Y, this),
+		...m(ay, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
 	(m(cy, this)?.id !== t || m(cy, this).ended) && h(cy, this, {
 		id: t,
-		before: m(Y, this).liked
+		before: m(ay, this).liked
 	});
 	let r = m(cy, this);
-	h(ay, this, {}), n.toggle(t).then((e) => {
+	h(iy, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -2350,20 +2353,20 @@ function e2(e) {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && o("warn", i), n === "failed" && m(Y, this).signedOut && pe(this, e), p(X, this, r2).call(this, p(X, this, n2).call(this, n)));
+		}))) && (i && o("warn", i), n === "failed" && m(ay, this).signedOut && pe(this, e), p(X, this, r2).call(this, p(X, this, n2).call(this, n)));
 	});
 }
 function t2() {
-	let { delayed: e, error: t } = m(Y, this), n = i(t) && !m(ny, this).viewer?.counter.tickets.renewal;
+	let { delayed: e, error: t } = m(ay, this), n = i(t) && !m(ty, this).viewer?.counter.tickets.renewal;
 	p(X, this, r2).call(this, e ? p(X, this, n2).call(this, n ? "ticket" : "delayed") : "");
 }
 function n2(e) {
-	return this.getAttribute(`${e}-text`) ?? hv[e];
+	return this.getAttribute(`${e}-text`) ?? mv[e];
 }
 function r2(e) {
-	m(ty, this).message.say(e);
+	m(ey, this).message.say(e);
 }
-T(dy, "observedAttributes", [
+w(dy, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -2383,7 +2386,7 @@ T(dy, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), T(dy, "formAssociated", !0);
+]), w(dy, "formAssociated", !0);
 // client/src/button.ts
 var i2 = e("like-button", dy), 
 // client/src/taps.ts
@@ -2392,7 +2395,7 @@ a2 = 2e3, o2 = 200, s2 = 3e3, c2 = 3e3, l2 = {
 	last: 15e3
 }, u2 = /* @__PURE__ */ new WeakMap(), d2 = /* @__PURE__ */ new WeakMap(), f2 = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), p2 = /* @__PURE__ */ new WeakMap(), m2 = /* @__PURE__ */ new WeakMap(), h2 = /* @__PURE__ */ new WeakMap(), g2 = /* @__PURE__ */ new WeakMap(), _2 = /* @__PURE__ */ new WeakMap(), e4 = /* @__PURE__ */ new WeakSet(), t4 = class {
 	constructor(e, t) {
-		v(this, e4), f(this, u2, void 0), f(this, d2, void 0), f(this, f2, 0), f(this, Z, []), f(this, p2, 0), f(this, m2, -1e400), f(this, h2, 0), f(this, g2, 0), f(this, _2, 1e400), T(this, "delayed", !1), T(this, "error", void 0), h(u2, this, e), h(d2, this, t);
+		v(this, e4), f(this, u2, void 0), f(this, d2, void 0), f(this, f2, 0), f(this, Z, []), f(this, p2, 0), f(this, m2, -1e400), f(this, h2, 0), f(this, g2, 0), f(this, _2, 1e400), w(this, "delayed", !1), w(this, "error", void 0), h(u2, this, e), h(d2, this, t);
 	}
 	get waiting() {
 		return m(Z, this).reduce((e, { parcel: t }) => e + t.count, m(f2, this));
@@ -2402,7 +2405,7 @@ a2 = 2e3, o2 = 200, s2 = 3e3, c2 = 3e3, l2 = {
 	}
 	tap(e) {
 		var t, n;
-		return this.error = this.waiting < 3e3 ? void 0 : new E("failed", `${s2} hearts wait already`), !this.error && (h(f2, this, (t = m(f2, this), n = t++, t)), n === 0 && m(g2, this) === 0 && h(p2, this, Math.max(m(h2, this), e + o2, Math.min(m(m2, this), e) + a2)), !0);
+		return this.error = this.waiting < 3e3 ? void 0 : new T("failed", `${s2} hearts wait already`), !this.error && (h(f2, this, (t = m(f2, this), n = t++, t)), n === 0 && m(g2, this) === 0 && h(p2, this, Math.max(m(h2, this), e + o2, Math.min(m(m2, this), e) + a2)), !0);
 	}
 	hurry() {
 		m(g2, this) > 0 && h(p2, this, m(h2, this));
@@ -2439,12 +2442,12 @@ function i4(e, t) {
 }
 function a4(e) {
 	let t = m(Z, this).filter(({ underWay: t, doubted: n }) => t || e < n + 48e4);
-	t.length !== m(Z, this).length && (h(Z, this, t), this.error = new E("failed", "some hearts could not be confirmed, and may not count"), this.waiting > 0 || (h(g2, this, 0), this.delayed = !1, h(_2, this, 1e400)));
+	t.length !== m(Z, this).length && (h(Z, this, t), this.error = new T("failed", "some hearts could not be confirmed, and may not count"), this.waiting > 0 || (h(g2, this, 0), this.delayed = !1, h(_2, this, 1e400)));
 }
 // client/src/hearts.ts
 var o4 = 1e4, s4 = () => globalThis.navigator?.onLine === !1, c4 = /* @__PURE__ */ new WeakMap(), l4 = /* @__PURE__ */ new WeakMap(), u4 = /* @__PURE__ */ new WeakMap(), d4 = /* @__PURE__ */ new WeakMap(), f4 = /* @__PURE__ */ new WeakMap(), p4 = /* @__PURE__ */ new WeakMap(), m4 = /* @__PURE__ */ new WeakMap(), h4 = /* @__PURE__ */ new WeakMap(), g4 = /* @__PURE__ */ new WeakMap(), _4 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), e3 = class {
 	constructor(e, { gateway: t, api: n, counter: r, ticket: i } = {}) {
-		v(this, Q), T(this, "counter", void 0), f(this, c4, void 0), f(this, l4, void 0), f(this, u4, new t4(Math.random, fa)), f(this, d4, /* @__PURE__ */ new Set()), f(this, f4, void 0), f(this, p4, void 0), f(this, m4, -1e400), f(this, h4, 0), f(this, g4, void 0), f(this, _4, void 0), h(c4, this, ot([e], g)[0]), h(l4, this, new ug(t, n)), m(l4, this).prepare(), this.counter = r ?? cc(m(l4, this).gateway), this.counter.tickets.offer(m(c4, this), i);
+		v(this, Q), w(this, "counter", void 0), f(this, c4, void 0), f(this, l4, void 0), f(this, u4, new t4(Math.random, fa)), f(this, d4, /* @__PURE__ */ new Set()), f(this, f4, void 0), f(this, p4, void 0), f(this, m4, -1e400), f(this, h4, 0), f(this, g4, void 0), f(this, _4, void 0), h(c4, this, ot([e], g)[0]), h(l4, this, new lg(t, n)), m(l4, this).prepare(), this.counter = r ?? lc(m(l4, this).gateway), this.counter.tickets.offer(m(c4, this), i);
 	}
 	tap() {
 		m(u4, this).waiting === 0 && this.counter.tickets.retry(m(c4, this), "hearts");
@@ -2481,8 +2484,8 @@ async function r3(e) {
 			video: t,
 			...e,
 			ticket: n
-		}] }).catch((e) => g(!n && e.status === 401 ? new E("ticket", "none allows hearts") : e));
-		if (!r) throw new E("failed", "the answer is not that of the API", 0);
+		}] }).catch((e) => g(!n && e.status === 401 ? new T("ticket", "none allows hearts") : e));
+		if (!r) throw new T("failed", "the answer is not that of the API", 0);
 	}, !0).then(() => void 0, (e) => e);
 	a ? _ && a.retryAfter !== void 0 && !i(a) && o("warn", a.message) : h(h4, this, Date.now() + o4), m(u4, this).answered(e, a, r && s4() ? 1e400 : n, Date.now()), p(Q, this, n3).call(this);
 }
@@ -2511,7 +2514,7 @@ function a3() {
 }
 var o3 = 24, s3 = 4, c3 = 10, l3 = /* @__PURE__ */ new WeakSet(), u3 = class {
 	constructor() {
-		v(this, l3), T(this, "region", u("span", "rising"));
+		v(this, l3), w(this, "region", u("span", "rising"));
 	}
 	add(e, t) {
 		if (document.hidden || !globalThis.matchMedia?.("(prefers-reduced-motion:no-preference)").matches) return;
@@ -2554,11 +2557,11 @@ function d3(e, t) {
 	s.onfinish = s.oncancel = () => n.remove();
 }
 // client/src/like-hearts-element.ts
-var f3, p3 = ":host{position:relative;display:inline-flex;align-items:center}:host([hidden]),[part=message]:empty{display:none!important}button{display:grid;place-items:center;flex:none;width:max(44px,2.75em);height:max(44px,2.75em);padding:0;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation;-webkit-tap-highlight-color:#0000}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.5em;height:1.5em;color:var(--like-color,#d6336c);fill:currentColor;stroke:none}[part=count]{margin-inline:.6em .3em;font-variant-numeric:tabular-nums;white-space:nowrap;-webkit-user-select:none;user-select:none}:host([stale]) [part=count]{opacity:.6}[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;margin-inline-end:1.5em;flex:none;pointer-events:none}[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}" + iv + "@media(prefers-reduced-motion:no-preference){button svg{transition:scale .15s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){svg{color:Highlight}}", m3 = {
+var f3, p3 = ":host{position:relative;display:inline-flex;align-items:center}:host([hidden]),[part=message]:empty{display:none!important}button{display:grid;place-items:center;flex:none;width:max(44px,2.75em);height:max(44px,2.75em);padding:0;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation;-webkit-tap-highlight-color:#0000}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.5em;height:1.5em;color:var(--like-color,#d6336c);fill:currentColor;stroke:none}[part=count]{margin-inline:.6em .3em;font-variant-numeric:tabular-nums;white-space:nowrap;-webkit-user-select:none;user-select:none}:host([stale]) [part=count]{opacity:.6}[part=rising]{position:relative;z-index:1;width:1.5em;height:1.5em;margin-inline-end:1.5em;flex:none;pointer-events:none}[part=rising] svg{position:absolute;inset:0;width:100%;height:100%;opacity:0;stroke:#fffc;stroke-width:1}" + rv + "@media(prefers-reduced-motion:no-preference){button svg{transition:scale .15s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){svg{color:Highlight}}", m3 = {
 	delayed: "Not sent yet. Your hearts will be sent later.",
 	failed: "Some hearts were not saved.",
 	ticket: "Reload the page to send hearts."
-}, h3 = /* @__PURE__ */ new WeakMap(), g3 = /* @__PURE__ */ new WeakMap(), _3 = /* @__PURE__ */ new WeakMap(), e6 = /* @__PURE__ */ new WeakMap(), t6 = /* @__PURE__ */ new WeakMap(), n6 = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), r6 = class extends fc {
+}, h3 = /* @__PURE__ */ new WeakMap(), g3 = /* @__PURE__ */ new WeakMap(), _3 = /* @__PURE__ */ new WeakMap(), e6 = /* @__PURE__ */ new WeakMap(), t6 = /* @__PURE__ */ new WeakMap(), n6 = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), r6 = class extends pc {
 	constructor(...e) {
 		super(...e), v(this, $), f(this, h3, void 0), f(this, g3, {}), f(this, _3, {}), f(this, e6, 0), f(this, t6, !1), f(this, n6, void 0);
 	}
@@ -2581,7 +2584,7 @@ function i6() {
 		button: u("button", "button"),
 		count: u("span", "count"),
 		rising: new u3()
-	}, t = new fv(e.button);
+	}, t = new dv(e.button);
 	return e.count.id = "count", e.button.setAttribute("aria-describedby", "count"), e.button.append(ne()), e.button.onclick = () => p($, this, c6).call(this), l(this, p3, e.button, e.count, e.rising.region, t.region), {
 		...e,
 		message: t
@@ -2638,7 +2641,7 @@ function l6(e) {
 function u6(e) {
 	m(h3, this).message.say(e ? this.getAttribute(`${e}-text`) ?? m3[e] : "");
 }
-f3 = r6, T(r6, "observedAttributes", [
+f3 = r6, w(r6, "observedAttributes", [
 	"video",
 	"ticket",
 	"gateway",
@@ -2647,8 +2650,8 @@ f3 = r6, T(r6, "observedAttributes", [
 	"compact",
 	"lang",
 	"disabled"
-]), T(r6, "defaultGateway", "");
+]), w(r6, "defaultGateway", "");
 // client/src/embed-button.ts
 var d6 = import.meta.url, f6 = new URL(".", d6).href;
-i2.viewer ??= rv(f6), r6.defaultGateway = f6, e("like-hearts", r6);
-export { e3 as Hearts, i2 as LikeButtonElement, E as LikeError, m1 as Viewer, sl as renewTickets };
+i2.viewer ??= nv(f6), r6.defaultGateway = f6, e("like-hearts", r6);
+export { e3 as Hearts, i2 as LikeButtonElement, T as LikeError, p1 as Viewer, cl as renewTickets };

@@ -998,7 +998,10 @@ var ed = 50, td = 3e5, nd = 1e4, rd = {
 	}
 	refused(e, t) {
 		let n = d(Z, this, Q).call(this, e);
-		Date.now() - n.answered < nd ? d(Z, this, af).call(this, n) : n.failures = 0, t && N(t) < 1e400 && p(Y, this, Math.max(f(Y, this), N(t))), this.plan();
+		Date.now() - n.answered < nd && !function(e, t) {
+			let n = Date.now();
+			return !!e && n - t >= rd.first && t < N(e) && N(e) < n + rd.first;
+		}(t, n.answered) ? d(Z, this, af).call(this, n) : n.failures = 0, t && N(t) < 1e400 && p(Y, this, Math.max(f(Y, this), N(t))), this.plan();
 	}
 	plan() {
 		f(cd, this) || (p(cd, this, !0), d(Z, this, dd).call(this, ed));
