@@ -28,8 +28,14 @@ func (p *plan) trimSoon(r random) {
 }
 
 // misdate moves some of the late and early likes far beyond the retention, in a world that trims.
+//
+// In a world that moves to copies, it keeps them near their time instead. counter adopt finds its place in a copy by
+// time, so all likes after one from the far future are read again. It reports that as a risk of counting twice.
 func (p *plan) misdate(ago, ahead time.Duration) (time.Duration, time.Duration) {
 	const day = 24 * time.Hour
+	if slices.Contains(p.interferences, "adopt") {
+		return ago, ahead % (3 * p.pane)
+	}
 	if p.retention > 0 && ago%3 == 0 {
 		return ago + 2*day, ahead + 365*day
 	}
