@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the checks that guard the core, one piece after the other:  scripts/test/check-release.sh [PATTERN]
-# PATTERN is a regular expression that selects pieces by name, such as seeds or Upgrade. Each piece takes a few
+# PATTERN is a regular expression that selects pieces by name, such as seeds or Upgrade. Each piece takes up to 15
 # minutes. One that has passed is not run again until the code changes, so a run goes on where the last one stopped.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

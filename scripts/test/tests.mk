@@ -26,7 +26,7 @@ test-all: deps ## all tests, with the slow ones and the race detector
 	@scripts/build/go.sh scripts/test/test.sh all $(PKG)
 
 .PHONY: check-release
-check-release: deps ## 200 simulated seeds, the upgrades, and faults on three brokers: about two hours, in pieces; a run goes on where the last one stopped
+check-release: deps ## 200 simulated seeds, the upgrades, and faults on three brokers: two to three hours, in pieces; a run goes on where the last one stopped
 	@scripts/test/check-release.sh $(call text,PIECES)
 
 .PHONY: test-nightly
