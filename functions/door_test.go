@@ -68,7 +68,7 @@ func TestErasureRefusesAVideo(t *testing.T) {
 			e["routeKey"], e["rawQueryString"] = "$default", query
 			delete(e, "pathParameters")
 		}), time.Minute)
-		if answer.StatusCode != 400 || !strings.Contains(answer.Body, "name a video in the path") {
+		if answer.StatusCode != 400 || !strings.Contains(answer.Body, "DELETE /viewers/{viewer}/likes/{video}") {
 			t.Errorf("%s: %d %s, want 400", query, answer.StatusCode, answer.Body)
 		}
 	}
