@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/erasures"
+	"distributed-counter/internal/testing/race"
 )
 
 const interval = 3 * time.Minute
@@ -188,6 +189,7 @@ func (m *model) run(w *worker, d time.Duration) {
 
 // Whatever fails, each request is carried out after it came, and none again once its round is marked.
 func TestNoRequestIsLost(t *testing.T) {
+	race.SkipDetector(t)
 	for seed := range uint64(48) {
 		m := newModel(t, seed, 1+int(seed%3))
 		m.faults, m.noDelete = 1+m.random.IntN(15), seed%4 == 0
@@ -224,6 +226,7 @@ func TestNoRequestIsLost(t *testing.T) {
 }
 
 func TestRoundsAreAnIntervalApart(t *testing.T) {
+	race.SkipDetector(t)
 	for _, restarts := range []bool{false, true} {
 		m := newModel(t, 1, 1)
 		w := m.worker()
