@@ -36,14 +36,14 @@ func TestLambdaTrustsOnlyItsOwnMachine(t *testing.T) {
 	}
 }
 
-// A parameter that is named like a field would be ignored, and the like would count in another way than was meant.
+// If a parameter were ignored, the like could count in another way than was meant.
 func TestParametersOfAWrite(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	stored := 0
 	for query, want := range map[string]int{
 		"idempotency_key=k1": 400, "Idempotency-Key=k1": 400, "idempotencyKey=k1": 400, "count=5": 400, "count[]=5": 400,
-		"count=1": 200, "count=": 200, "source=ios": 200, "key=for-a-proxy": 200, "_=1": 200,
+		"count=1": 400, "unlike": 400, "source=ios": 200, "key=for-a-proxy": 200, "_=1": 200,
 	} {
 		answer := lambda.invoke("like", event(t, "http-api.json", func(e map[string]any) { e["rawQueryString"] = query }), time.Minute)
 		if answer.StatusCode != want {

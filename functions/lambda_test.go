@@ -156,7 +156,7 @@ func TestLambda(t *testing.T) {
 		{"3000 characters", "http-api.json", withPath("/dev/videos/"+strings.Repeat("a", 3000)+"/likes", ""), 400, "3000", ""},
 
 		// The rest of a request.
-		{"a malformed query", "http-api.json", func(e map[string]any) { e["rawQueryString"] = "\n%zz" }, 200, cat, cat},
+		{"a malformed query", "http-api.json", func(e map[string]any) { e["rawQueryString"] = "source=\n%zz" }, 200, cat, cat},
 		{"a body in base64", "rest-api.json", func(e map[string]any) { e["body"], e["isBase64Encoded"] = "e30=", true }, 200, cat, cat},
 		{"no body", "rest-api.json", func(e map[string]any) { e["body"] = nil }, 200, cat, cat},
 		{"a long body", "http-api.json", func(e map[string]any) { e["body"] = strings.Repeat(" ", 65_537) }, 413, "65536", ""},

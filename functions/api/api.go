@@ -160,8 +160,10 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res *Route, segme
 		w.Header().Set("Allow", res.Methods)
 		return respond.NewError(http.StatusMethodNotAllowed, "this resource takes "+res.Methods+res.hint)
 	}
-	if r.URL.RawQuery != "" && res.name != "metadata" { // only the list takes parameters
-		respond.WarnOfUnknown(w.Header(), r.URL.RawQuery, res.query...)
+	if !res.ServerOnly { // load balancers probe with what they like
+		if err := res.takesAt(segments).Check(r); err != nil {
+			return err
+		}
 	}
 	return res.serve(a, w, r, segments)
 }

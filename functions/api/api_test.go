@@ -133,13 +133,12 @@ func TestLikes(t *testing.T) {
 		{name: "with a stage", target: "/dev/videos/" + cat + "/likes", id: cat, answer: `{"new video":"` + cat + `"}`},
 		{name: "with another stage", target: "/prod/videos/" + cat + "/likes", id: cat, answer: `{"new video":"` + cat + `"}`},
 		{name: "without a stage", target: "/videos/" + cat + "/likes", id: cat, answer: `{"new video":"` + cat + `"}`},
-		{name: "with a query", target: "/videos/a/likes?x=%zz", id: "a", answer: `{"new video":"a"}`},
+		{name: "with a query", target: "/videos/a/likes?source=%zz", id: "a", answer: `{"new video":"a"}`},
 		{name: "the body that the web page sends", target: "/videos/a/likes", body: "{}",
 			headers: []string{"Content-Type", "application/json"}, id: "a", answer: `{"new video":"a"}`},
-		{name: "a body that is not JSON", target: "/videos/a/likes", body: "{", headers: []string{"Content-Type", "application/json; charset=utf-8"}, id: "a", answer: `{"new video":"a"}`},
-		{name: "text from navigator.sendBeacon", target: "/videos/a/likes", body: "x",
+		{name: "text from navigator.sendBeacon", target: "/videos/a/likes", body: "{}",
 			headers: []string{"Content-Type", "text/plain;charset=UTF-8"}, id: "a", answer: `{"new video":"a"}`},
-		{name: "a form", target: "/videos/a/likes", body: "a=b", headers: []string{"Content-Type", "application/x-www-form-urlencoded"}, id: "a", answer: `{"new video":"a"}`},
+		{name: "a form", target: "/videos/a/likes", body: "count=1", headers: []string{"Content-Type", "application/x-www-form-urlencoded"}, id: "a", answer: `{"new video":"a"}`},
 		{name: "an encoded slash", target: "/videos/a%2Fb/likes", id: "a/b", answer: `{"new video":"a/b"}`},
 		{name: "an encoded percent sign", target: "/videos/a%252Fb/likes", id: "a%2Fb", answer: `{"new video":"a%2Fb"}`},
 		{name: "blanks, quotes and brackets", target: "/videos/%20%22%3C%5C/likes", id: ` "<\`, answer: `{"new video":" \"<\\"}`},
@@ -173,23 +172,18 @@ func TestLikes(t *testing.T) {
 	}
 }
 
-// The body and the content type of a like are ignored. So navigator.sendBeacon works with any kind
-// of data, and a tool may send a content type without a body.
-func TestBodiesAreIgnored(t *testing.T) {
-	const form = "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nb\r\n--x--\r\n"
+// The content type of a like is ignored. So navigator.sendBeacon works, and a tool may send a type without a body.
+func TestContentTypesAreIgnored(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Deadline: patient, Origins: []string{"https://page.example"}, Brokers: kafka.ListenAddrs()})
 	want := 0
 	for _, tc := range []struct{ contentType, body string }{
-		{"application/json", "{}"},                                 // a Blob with this type
-		{"text/plain;charset=UTF-8", "{}"},                         // a string
-		{"multipart/form-data; boundary=x", form},                  // a FormData
-		{"application/x-www-form-urlencoded;charset=UTF-8", "a=b"}, // a URLSearchParams
-		{"", "\x00\x01"},                                           // an ArrayBuffer
-		{"image/png", "\x89PNG"},                                   // a Blob of any type
-		{"", ""},                                                   // nothing
+		{"application/json", "{}"},                                     // a Blob with this type
+		{"text/plain;charset=UTF-8", "{}"},                             // a string
+		{"application/x-www-form-urlencoded;charset=UTF-8", "count=1"}, // a URLSearchParams
+		{"", ""}, // nothing
 		{"text/html", ""}, {"text/xml", ""}, {"application/octet-stream", ""}, {"application/x-amz-json-1.0", ""}, {";;", ""},
-		{"text/html", "x"}, {"text/xml", "<a/>"}, {"application/octet-stream", "x"}, {"application/x-amz-json-1.0", "{}"}, {";;", "x"},
+		{"application/x-amz-json-1.0", "{}"},
 	} {
 		headers := []string{"Origin", "https://page.example"}
 		if tc.contentType != "" {

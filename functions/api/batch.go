@@ -38,12 +38,9 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		}
 		limit = bodyLimit{maxHeartsBody, refusal}
 	}
-	if len(r.Header["Idempotency-Key"]) > 0 {
+	if len(r.Header["Idempotency-Key"]) > 0 || hasMisnamedKey(r.Header) {
 		return respond.NewError(http.StatusBadRequest,
 			"a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'")
-	}
-	if err := (deed{method: r.Method}).checkHead(r); err != nil {
-		return err
 	}
 	body, err := a.readBatch(w, r, limit)
 	defer a.bodies.Release(int64(cap(body)))

@@ -23,7 +23,7 @@
 //
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
-//	     each bad like); a body that ended early; a bad parameter of the list
+//	     each bad like); a body that ended early; a parameter or a body that the route does not take
 //	401  the key or token is wrong, or COUNTER_ANONYMOUS demands a server key; /viewers needs either
 //	403  the page's origin is not allowed, or a viewer's token is sent where a server key is needed,
 //	     or for another viewer

@@ -37,13 +37,6 @@ func (a *API) serveErasure(w http.ResponseWriter, r *http.Request) error {
 	if err := a.access.verifier.PermitErasure(caller); err != nil {
 		return err
 	}
-	// An erasure cannot be undone, and any parameter may be meant to narrow it, as dry_run is.
-	if r.URL.RawQuery != "" {
-		return respond.NewError(http.StatusBadRequest, "an erasure takes no parameters"+erasureForm)
-	}
-	if err := (deed{method: r.Method, named: true}).checkHead(r); err != nil {
-		return err
-	}
 	videos, err := readErasure(w, r)
 	if err != nil {
 		return err

@@ -68,7 +68,7 @@ func TestErasures(t *testing.T) {
 			send(401, "server key", "/erasures", dog, "")
 			send(403, "server key", "/erasures", dog, viewer)
 			for _, query := range []string{"?dry_run=1", "?dry_run", "?videos=cat", "?v=cat"} {
-				send(400, "no parameters", "/erasures"+query, dog, server)
+				send(400, "takes none", "/erasures"+query, dog, server)
 			}
 			for _, body := range []string{
 				``, `{}`, `null`, `["dog"]`, `videos=dog`, `{"videos":[]}`, `{"videos":null}`, `{"videos":"dog"}`,

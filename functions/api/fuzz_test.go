@@ -106,7 +106,7 @@ const patient = time.Minute
 var (
 	methods  = []string{"POST", "POST", "POST", "POST", "POST", "POST", "GET", "HEAD", "OPTIONS", "PUT", "TRACE", "like"}
 	types    = []string{"", "", "", "application/json", "application/json", "text/plain", "image/png", "a/b/c", "\xff"}
-	contents = []string{"", "", "{}", "{}", "{", "\x00", strings.Repeat("x", 70_000)}
+	contents = []string{"", "", "{}", "{}", "null", `{"count":1}`, "{", "\x00", strings.Repeat("x", 70_000)}
 	stages   = []string{"", "", "", "/dev", "/dev", "/prod", "/test", "/", "dev"}
 	folders  = []string{"/videos/", "/videos/", "/videos/", "/videos/", "/videos/", "/videos", "/video/", "//videos/"}
 	tails    = []string{"/likes", "/likes", "/likes", "/likes", "/likes", "/metadata", "", "/", "/likes/", "/Likes"}

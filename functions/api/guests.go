@@ -1,11 +1,9 @@
 package api
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"strconv"
 	"time"
 
@@ -49,17 +47,9 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 		return respond.NewError(http.StatusBadRequest,
 			err.Error()+`: send {"secret":"…","like":"cat"}, where like may be left out, or no body`)
 	}
-	does := deed{method: r.Method, video: string(video), named: true}
-	if err := does.checkHead(r); err != nil {
-		return err
-	}
-	switch {
-	case guest == "":
-		if err := does.checkBody(body); err != nil {
-			return err
-		}
+	if guest == "" {
 		guest = auth.GuestFor(caller)
-	case video != nil:
+	} else if video != nil {
 		if err := a.admit(r, caller, auth.Like, video); err != nil {
 			return err
 		}
@@ -89,13 +79,9 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// guestMember finds a secret or a like in JSON, and also in a form or in broken JSON, which must not be ignored.
-var guestMember = regexp.MustCompile(`(?i)\b(secret|like)\W*[:=]`)
-
-// parseGuest returns the guest and the liked video of a body. It ignores a body that names neither, since clients
-// may send any body for a new guest.
+// parseGuest returns the guest and the liked video of a body. Both are empty if the body has no members.
 func parseGuest(body []byte) (guest string, video []byte, err error) {
-	if !guestMember.Match(bytes.ReplaceAll(body, []byte{0}, nil)) { // UTF-16 has zeros between the letters
+	if body == nil {
 		return "", nil, nil
 	}
 	if body, err = decodeJSON(body); err != nil {
@@ -118,7 +104,7 @@ func parseGuest(body []byte) (guest string, video []byte, err error) {
 		}
 		return nil
 	})
-	if err == nil {
+	if err == nil && (secret != nil || video != nil) {
 		guest, err = auth.GuestOf(string(secret))
 	}
 	return guest, video, err

@@ -121,8 +121,8 @@ func TestBodiesOfGuests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, func(c *api.Config) { withGuests(0)(c); c.ListedOnly = true })
 		for status, bodies := range map[int][]string{
-			200: {"{}", "null", "hello", `{"from":"like-button"}`, "\ufeff" + withSecret("")},
-			400: {`{"like":"cat"}`, `{"secret":null}`, "secret=" + strings.Repeat("a", 32), withSecret(","),
+			200: {"{}", "null", "{ }", "\ufeff" + withSecret("")},
+			400: {"hello", `{"from":"like-button"}`, `{"like":"cat"}`, `{"secret":null}`, "secret=" + strings.Repeat("a", 32), withSecret(","),
 				strings.ToUpper(withSecret("")), withSecret(`,"video":"cat"`), withSecret(`,"like":""`),
 				withSecret(`,"like":"\ud83d"`), withSecret(`,"like":"a","like":"b"`)},
 			404: {withSecret(`,"like":"not listed"`)},

@@ -24,6 +24,9 @@ func requestKey(h http.Header) ([]byte, error) {
 	values := h["Idempotency-Key"]
 	switch len(values) {
 	case 0:
+		if hasMisnamedKey(h) {
+			return nil, respond.NewError(http.StatusBadRequest, "only the header Idempotency-Key has an effect"+keyHint)
+		}
 		return nil, nil
 	case 1:
 	default:
@@ -39,6 +42,11 @@ func requestKey(h http.Header) ([]byte, error) {
 		return nil, respond.NewError(http.StatusBadRequest, err.Error()+keyHint)
 	}
 	return key, nil
+}
+
+// hasMisnamedKey reports whether a key came in another header, so that a repeated request would count twice.
+func hasMisnamedKey(h http.Header) bool {
+	return len(h["X-Idempotency-Key"])+len(h["Idempotency_key"]) > 0
 }
 
 // storedKey checks a client's key, and returns the key for its record. A key that is too long for a record is

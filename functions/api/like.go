@@ -7,11 +7,9 @@ package api
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -22,11 +20,6 @@ import (
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
-
-// maxBody is the greatest length of a like's body, in bytes. A like needs no body;
-// one is accepted because some clients send one. For example, this project replaces an older program whose
-// web page sends "{}".
-const maxBody = 64 << 10
 
 // serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
 // All checks come before the record is produced, so that a refused like is never stored.
@@ -46,8 +39,7 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 	if err != nil {
 		return err
 	}
-	does := deed{method: r.Method, video: string(id), key: strings.Trim(r.Header.Get("Idempotency-Key"), ` "`)}
-	if err := does.check(w, r); err != nil {
+	if err := checkLikeBody(w, r); err != nil {
 		return err
 	}
 	video := []byte(id)
@@ -143,28 +135,4 @@ func parseID(escaped string) (likes.VideoID, error) {
 			fmt.Sprintf("%s: send 1 to %d bytes of UTF-8 without control characters, percent-encoded", err, likes.MaxVideoID))
 	}
 	return id, nil
-}
-
-var errLikeTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
-	fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
-		maxBody))
-
-// readBody returns a body of up to [maxBody] bytes. The content type is ignored, because navigator.sendBeacon can send
-// any type, and some tools send a type without a body.
-func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
-	if r.ContentLength > maxBody {
-		return nil, errLikeTooLarge
-	}
-	if r.Body == nil || r.Body == http.NoBody {
-		return nil, nil
-	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
-	var limit *http.MaxBytesError
-	switch {
-	case errors.As(err, &limit):
-		return nil, errLikeTooLarge
-	case err != nil:
-		return nil, respond.NewError(http.StatusBadRequest, "the body ended early: send all of it, or none")
-	}
-	return body, nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/internal/http/respond"
 )
 
@@ -16,10 +17,10 @@ type Route struct {
 	Methods    string // for the header Allow
 	ServerOnly bool   // no API Gateway passes it on
 
-	name   string   // a label of the metrics
-	traced string   // the name in traces; empty if the route accepts no likes
-	hint   string   // appended to the text of a 405 answer
-	query  []string // the parameters that it takes
+	name   string // a label of the metrics
+	traced string // the name in traces; empty if the route accepts no likes
+	hint   string // appended to the text of a 405 answer
+	takes  respond.Takes
 	serve  func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error
 }
 
@@ -27,15 +28,18 @@ const (
 	readMethods = "GET, HEAD, OPTIONS"
 	countsHint  = "; the counts of a video are read from the gateway, on port 8000 by default: GET /videos/{id}/likes"
 	viewersHint = "; a viewer's likes are read from the gateway, on port 8000 by default: GET /viewers/{viewer}/likes"
+	likeHint    = "; take a like back with DELETE, send several with POST /likes, " +
+		"and a viewer's with PUT /viewers/{viewer}/likes/{video}"
+	erasureHint = "; it erases all likes of the viewer: take one like back with DELETE /viewers/{viewer}/likes/{video}"
 )
 
-var ticketParameter = []string{"ticket"}
+var likeTakes = respond.Takes{Parameters: []string{"ticket"}, Hint: likeHint}
 
 // Routes has all resources of the API. A path may also begin with a stage, such as /dev.
 var Routes = []Route{
 	{
 		Path: "/videos/{video_id}/likes", Methods: "POST, DELETE, OPTIONS",
-		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, query: ticketParameter,
+		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, takes: likeTakes,
 		serve: func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error {
 			return a.serveLike(w, r, segments[1])
 		},
@@ -46,19 +50,23 @@ var Routes = []Route{
 	},
 	{
 		Path: "/viewers/{viewer}/likes/{video_id}", Methods: "PUT, DELETE, OPTIONS",
-		name: "viewer_like", traced: "/viewers/{viewer}/likes/{video}", hint: viewersHint, query: ticketParameter,
+		name: "viewer_like", traced: "/viewers/{viewer}/likes/{video}", hint: viewersHint, takes: likeTakes,
 		serve: (*API).serveIntent,
 	},
 	{
 		Path: "/viewers/{viewer}", Methods: "DELETE, OPTIONS",
-		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, serve: (*API).serveIntent,
+		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, takes: respond.Takes{Hint: erasureHint},
+		serve: (*API).serveIntent,
 	},
 	{
 		Path: "/guests", Methods: "POST, OPTIONS",
-		name: "guests", query: ticketParameter, serve: plain((*API).serveGuest),
+		name: "guests", takes: respond.Takes{Parameters: likeTakes.Parameters}, serve: plain((*API).serveGuest),
 	},
 	{Path: "/erasures", Methods: "POST, OPTIONS", name: "erasures", serve: plain((*API).serveErasure)},
-	{Path: "/videos/metadata", Methods: readMethods, name: "metadata", serve: plain((*API).serveVideos)},
+	{
+		Path: "/videos/metadata", Methods: readMethods,
+		name: "metadata", takes: respond.Takes{Parameters: catalog.Parameters}, serve: plain((*API).serveVideos),
+	},
 	{Path: "/whoami", Methods: readMethods, name: "whoami", serve: plain((*API).serveCaller)},
 	{Path: "/healthz", Methods: readMethods, ServerOnly: true, name: "health", serve: plain((*API).serveHealth)},
 }
@@ -101,6 +109,21 @@ func (r *Route) matches(segments []string) bool {
 		segments = segments[1:]
 	}
 	return len(segments) == 0
+}
+
+// takesAt returns what the route takes at a path that it matches.
+func (r *Route) takesAt(segments []string) respond.Takes {
+	takes := r.takes
+	for name := range strings.SplitSeq(r.Path[1:], "/") {
+		switch name {
+		case "{video_id}":
+			takes.Video = segments[0]
+		case "{viewer}":
+			takes.Viewer = segments[0]
+		}
+		segments = segments[1:]
+	}
+	return takes
 }
 
 func allows(methods, method string) bool {

@@ -17,7 +17,7 @@ func (a *API) admit(r *http.Request, caller auth.Caller, use auth.Use, video []b
 
 func ticketOf(r *http.Request) []byte {
 	for name, value := range respond.Parameters(r.URL.RawQuery) {
-		if name == "ticket" {
+		if name == "ticket" && value != "" {
 			ticket, _ := url.QueryUnescape(value) // a malformed one is missing
 			return []byte(ticket)
 		}

@@ -44,20 +44,20 @@ func TestOtherOriginsCanPageTheList(t *testing.T) {
 	}
 }
 
-func TestIgnoredParametersCauseAWarning(t *testing.T) {
+func TestAReadTakesOnlyWhatItLists(t *testing.T) {
 	a := withSettings(t)
 	for path, want := range map[string]string{
-		"/videos/metadata?page=2":                           "'page': it takes only offset, limit, q, ids",
-		"/videos/metadata?page=2&limit=0":                   "limit is ignored",
-		"/videos/metadata?limit=1&ids[]=a&_=1":              "",
-		"/whoami?token=secret":                              "'token': it takes none",
-		"/whoami?%0D%0A" + strings.Repeat("é", 5000) + "=1": "it takes none",
+		"/videos/metadata?page=2":                           "'page': this route takes offset, limit, q, ids",
+		"/videos/metadata?Limit=1&offset=0&q=a&ids[]=a&_=1": "",
+		"/healthz?probe=1":                                  "",
+		"/whoami?token=secret":                              "'token': this route takes none",
+		"/whoami?%0D%0A" + strings.Repeat("é", 5000) + "=1": "this route takes none",
 	} {
 		w := httptest.NewRecorder()
 		a.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
-		got := w.Header().Get("Warning")
-		if w.Code != http.StatusOK || !strings.Contains(got, want) || (got == "") != (want == "") || len(got) > 500 {
-			t.Errorf("%.50s: got %d with the warning %q, want 200 and %q", path, w.Code, got, want)
+		got := w.Body.String()
+		if (w.Code == http.StatusOK) != (want == "") || !strings.Contains(got, want) || len(got) > 500 {
+			t.Errorf("%.50s: got %d %s, want %q", path, w.Code, got, want)
 		}
 	}
 }

@@ -40,11 +40,11 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 	if err != nil {
 		return err
 	}
-	check := deed{method: r.Method, video: intent.Video, viewer: intent.Viewer, named: true}.check
+	checkBody := checkLikeBody
 	if intent.Op == pairs.Erase {
-		check = checkErasure
+		checkBody = checkErasureBody
 	}
-	if err := check(w, r); err != nil {
+	if err := checkBody(w, r); err != nil {
 		return err
 	}
 	receipt, err := a.storeIntent(r, intent)

@@ -95,13 +95,13 @@ func (g *gateway) resource(r *http.Request) resource {
 	path := sentPath(r)
 	switch {
 	case path == "/config.json":
-		return resource{name: "config", serve: g.serveConfig}
+		return resource{name: "config", serve: withoutParameters(g.serveConfig)}
 	case isClientFile(path):
 		return resource{name: "none", none: true, serve: serveNoClient}
 	case path == "/replica":
-		return resource{name: "replica", serve: g.serveReplica}
+		return resource{name: "replica", serve: withoutParameters(g.serveReplica)}
 	case path == "/whoami":
-		return resource{name: "whoami", serve: g.serveCaller}
+		return resource{name: "whoami", serve: withoutParameters(g.serveCaller)}
 	case strings.HasPrefix(path, "/viewers/"):
 		return g.viewerResource(r)
 	case g.page.Has(path):
@@ -128,7 +128,7 @@ func (g *gateway) resource(r *http.Request) resource {
 			if err != nil {
 				return err
 			}
-			q, err := route.parse(w.Header(), r, id)
+			q, err := route.parse(r, respond.Takes{Video: id})
 			if err != nil {
 				return err
 			}

@@ -47,7 +47,7 @@ func TestLikesOfManyVideos(t *testing.T) {
 			{"?ids=", 400, "ids[0]: empty video id"},
 			{"?id=cat", 200, `"id":"cat"`},
 			{"?ids=a,b,c,d,e", 200, `"id":"e"`},
-			{"?x=1&ids=a", 200, `"id":"a"`},
+			{"?_=1&ids=a", 200, `"id":"a"`},
 			{"?ids=a,b,c,d,e,f,g", 400, "there are 7"},
 			{"?ids=a,,c", 400, "ids[1]: empty video id"},
 			{"?ids=a,b,..", 400, "ids[2]: "},

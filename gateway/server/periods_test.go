@@ -36,7 +36,7 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			history + "window=1d&tz=+14&from=1970-01-01&to=1970-01-03":              `"from":"1970-01-01T00:00:00Z"`,
 			history + "window=1d&tz=EST":                                            "tz: expected a time zone",
 			history + "window=1d&tz=Europe/Atlantis":                                "tz: expected a time zone",
-			history + "window=1d&timezone=UTC":                                      "use 'tz'",
+			history + "window=1d&timezone=UTC":                                      "'timezone'",
 			history + "window=1h&from=1999-01-01":                                   "more than 1500 windows",
 			sum:                                                                     `"complete_since":"1970-01-01T00:00:00Z","likes":15,"unlikes":0,"late":3,`,
 			sum + "from=2000-01-01&to=2200-01-01&tz=Asia/Kolkata":                   `"from":"1999-12-31T18:30:00Z","to":"2199-12-31T18:30:00Z","complete_since":"1970-01-01T00:00:00Z","likes":12,`,
@@ -95,7 +95,7 @@ func TestSiteIsAListing(t *testing.T) {
 				`"end":"2000-01-01T01:00:00Z","late":2}]`,
 			"history?window=10min&from=1999-12-31&format=csv": "start,end,count,late,unlikes\n" +
 				"1999-12-31T11:50:00Z,1999-12-31T12:00:00Z,8,2,0\n",
-			"history?since=1999-12-31": "use 'from'",
+			"history?since=1999-12-31": "this route takes",
 			"sum":                      `"likes":8,"unlikes":0,"late":2,`,
 			"sum?to=1999-12-31":        `"likes":0,`,
 			"sum?ids=cat":              "no parameter 'ids'",

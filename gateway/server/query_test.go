@@ -18,6 +18,8 @@ import (
 	"distributed-counter/likes"
 )
 
+const ofPeriod = "; the likes of a period are at /videos/{id}/likes/sum"
+
 // totals returns the videos in the response to a query, as "id=total" with "|" between them.
 func (r *replica) totals(query string) string {
 	r.w.Helper()
@@ -59,8 +61,8 @@ func TestListsAsClientsSendThem(t *testing.T) {
 			"ids=cat,%20" + long:            "cat=1|" + long + "=0",
 			"ids=" + long + "%2C+cat%2Cdog": long + "=0|cat=1|dog=2",
 			"id=cat&id=":                    "400 id[1]: empty video id",
-			"video=cat":                     "400 there is no parameter 'video': use 'ids'",
-			"ids=cat&video=dog":             "400 there is no parameter 'video': use 'ids'",
+			"video=cat":                     "400 there is no parameter 'video': this route takes ids, id, after, ticket" + ofPeriod,
+			"ids=cat&video=dog":             "400 there is no parameter 'video': this route takes ids, id, after, ticket" + ofPeriod,
 		} {
 			if got := g.totals(query); got != want {
 				t.Errorf("%s: got %q, want %q", query, got, want)
@@ -159,17 +161,17 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 			}
 		}
 		for path, want := range map[string]string{
-			history + "since=2026-12-26":                    "use 'from'",
-			history + "Start=2026-12-26":                    "use 'from'",
-			history + "until=2026-12-26":                    "use 'to'",
+			history + "since=2026-12-26":                    "'since'",
+			history + "Start=2026-12-26":                    "'start'",
+			history + "until=2026-12-26":                    "'until'",
 			history + "window=5min&Window=1min":             "window: given more than once",
 			history + "format=csv&format=json":              "format: given more than once",
 			history + "limit=5":                             "'limit'",
 			history + "prefix=food/":                        "'prefix'",
-			trending + "page=2":                             "'page': this route takes only window, tz,",
+			trending + "page=2":                             "'page': this route takes window, tz,",
 			trending + "Sort[by]=asc":                       "'sort'",
 			trending + "window=24h":                         "does not slide",
-			trending + "top=3":                              "use 'limit'",
+			trending + "top=3":                              "'top'",
 			trending + "limit=3&limit=x":                    "limit: given more than once",
 			"/videos/trending/stream?page=2":                "'page'",
 			"/likes/sum?category=food/":                     "'category'",
@@ -177,31 +179,30 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 			"/videos/cat/likes/sum?to_date=2025-02-01":      "'to_date'",
 			"/totals?id=cat&window=1d":                      "/sum",
 			"/videos/cat/likes?from=2026-12-26":             "/sum",
+			"/totals?id=cat&date_from=2026-12-26":           "/sum",
+			"/videos/cat/badge.svg?color=red":               "'color': this route takes ticket",
+			"/videos/cat/likes?id=dog":                      "'id'",
+			"/config.json?all":                              "this route takes none",
 			"/videos/cat/likes/sum?format=csv":              "'format'",
 		} {
 			if resp, body := g.get("GET", path); resp.StatusCode != 400 || !strings.Contains(body, want) {
 				t.Errorf("%s: got %d %s, want 400 with %q", path, resp.StatusCode, body, want)
 			}
 		}
-		for path, want := range map[string]struct{ like, warning string }{
-			trending + "LIMIT=10":                            {trending + "_=1&utm_source=mail&1799&page=", ""},
-			"/totals?id=cat&source=ios":                      {"/totals?ids%5B%5D=cat", "'source'"},
-			"/videos/cat/likes?window=5m&id=cat&format=json": {"/videos/cat/likes", ""},
-			"/videos/cat/badge.svg?color=red":                {"/videos/cat/badge.svg?v=2", "'color': it takes only ticket"},
+		for path, clean := range map[string]string{
+			trending + "_=1&utm_source=mail&1799":        trending + "LIMIT=10",
+			"/totals?id=cat&source=ios&window=all&key=k": "/totals?ids%5B%5D=cat",
+			"/videos/cat/likes?id=cat&format=json":       "/videos/cat/likes",
+			"/videos/cat/badge.svg?v=2":                  "/videos/cat/badge.svg",
 		} {
-			clean, body := g.get("GET", want.like)
-			resp, got := g.get("GET", path)
-			warning := resp.Header.Get("Warning")
-			if resp.StatusCode != 200 || timeless(got) != timeless(body) || !strings.Contains(warning, want.warning) {
-				t.Errorf("%s: got %d %s and warning %s, want %s and %q", path, resp.StatusCode, got, warning, body, want.warning)
-			}
-			if warning := clean.Header.Get("Warning"); warning != "" {
-				t.Errorf("%s: got the warning %s, want none", want.like, warning)
+			_, want := g.get("GET", clean)
+			if resp, got := g.get("GET", path); resp.StatusCode != 200 || timeless(got) != timeless(want) {
+				t.Errorf("%s: got %d %s, want %s", path, resp.StatusCode, got, want)
 			}
 		}
 		const sum = "/videos/cat/likes/sum?"
 		for path, want := range map[string]string{
-			sum + "since=2026-12-26":               "use 'from'",
+			sum + "since=2026-12-26":               "'since'",
 			sum + "to=2026-12-26&to=2026-12-27":    "to: given more than once",
 			history + "window=1M":                  "window: expected 1min, 5min, 10min, 1h",
 			history + "window=5":                   "window: expected",

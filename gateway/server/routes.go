@@ -27,14 +27,11 @@ type route struct {
 	sample  string // an example response in that media type
 	stream  bool   // whether the response goes on until the client disconnects
 	listing bool   // whether the response covers videos that the request did not name
-	strict  bool   // whether an unknown parameter gets 400, since it may be meant to select what is added up
 	// body has the members of the request's JSON, if the route takes POST. Such a route has no query.
 	body []query.Parameter
 	// ownerOnly says that the route needs a key, whatever COUNTER_LISTINGS is.
 	ownerOnly bool
-	// hasWindows says that the response has the counts of each window of minutes.
-	hasWindows bool
-	serve      handler
+	serve     handler
 }
 
 // handler answers a route, given the segment of its path that stands for {id}.
@@ -52,7 +49,6 @@ const (
 var (
 	listParameters = []query.Parameter{
 		{Name: "ids", Example: []string{"cat", "dog"}, Shown: "cat,dog",
-			Synonyms: []string{"video", "videos", "video_id", "video_ids", "videoid", "videoids", "rooms"},
 			Text: "Video ids, each percent-encoded: ids=cat,dog or ids=cat&ids=dog. The name may also be ids[]. " +
 				"If an encoded comma or a space around an id allows two readings, the response may cover both. " +
 				"'ids' and 'id' together must name at least one video, " +
@@ -65,24 +61,16 @@ var (
 	ticketParameter = query.Parameter{Name: "ticket", Example: "1798761600.Wq3…",
 		Text: "The video's ticket. It is needed if COUNTER_TICKET_SECRET guards counts, unless the request has a key."}
 	ticketsParameter = query.Parameter{Name: "ticket", Example: []string{"1798761600.Wq3…", "0.h7F…"},
-		Synonyms: []string{"tickets"},
 		Text: "A ticket for each video, in the order of the ids. Repeat the parameter, or separate them by commas. " +
 			"They are needed if COUNTER_TICKET_SECRET guards counts, unless the request has a key."}
-	windowSynonyms = []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"}
-	prefixSynonyms = []string{"section", "category"}
-	limitSynonyms  = []string{"top", "count", "size", "max", "per_page", "page_size"}
-	fromSynonyms   = []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"}
-	toParameter    = query.Parameter{Name: "to", Example: "2026-12-17T12:00:00Z",
-		Synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
-		Text:     "The end of the period, exclusive, written like 'from'. The default is now."}
+	toParameter = query.Parameter{Name: "to", Example: "2026-12-17T12:00:00Z",
+		Text: "The end of the period, exclusive, written like 'from'. The default is now."}
 	zoneParameter = query.Parameter{Name: "tz", Example: "Europe/Berlin",
-		Synonyms: []string{"timezone", "time_zone", "zone", "utc_offset"},
 		Text: "The time zone of hours, days and dates: an IANA name such as Europe/Berlin, or an offset in " +
 			"quarter hours such as +05:30, but no abbreviation such as EST. " +
 			"The default is UTC. The response states its bounds in UTC."}
 	trendingParameters = []query.Parameter{
 		{Name: "window", Example: "all", Values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
-			Synonyms: windowSynonyms,
 			Text: "The length of the window. 1h is this hour, 1d is today, and 7d and 30d end with today; " +
 				"they rank by final counts. 'all' ranks by total, imported likes included. " + windowSpellings},
 		zoneParameter,
@@ -90,37 +78,35 @@ var (
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; " +
 				"'last' for the last closed window or period, such as yesterday; 'both' for both windows. " +
 				"The default is 'now'."},
-		{Name: "limit", Example: 10, Synonyms: limitSynonyms,
+		{Name: "limit", Example: 10,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 	listedParameter = query.Parameter{Name: "id", Example: []string{"cat", "dog"},
-		Synonyms: append([]string{"ids"}, listParameters[0].Synonyms...),
 		Text: "Selects videos by a list, as 'prefix' does by their beginning. " +
 			"Repeat the parameter for each video, as often as the URL has room. " +
 			"An empty value names no video, so id= alone selects none. A ranking then needs dates, or a window of 1h or more."}
 	// These come last, since a generated client may take its arguments by position.
 	selectionParameters = []query.Parameter{
-		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
+		{Name: "from", Example: "2026-12-17T00:00:00Z",
 			Text: fromText + "With 'from' or 'to', leave out 'window' and 'of': the videos are ranked by their sums " +
 				"in that period, and the response has 'from' and 'to' as a sum does. The default is the beginning of 1970."},
 		toParameter,
-		{Name: "prefix", Example: "recipes/", Synonyms: prefixSynonyms,
+		{Name: "prefix", Example: "recipes/",
 			Text: "Ranks only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
 				"vertical bar. It needs 'from', 'to', or a window of 1h or more. The response repeats it."},
 		listedParameter}
 	historyParameters = []query.Parameter{
 		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d"},
-			Synonyms: windowSynonyms,
 			Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
 				windowSpellings},
-		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
+		{Name: "from", Example: "2026-12-17T00:00:00Z",
 			Text: fromText + "The default is 60 windows before the end of the period. " +
 				"A period has at most 1,500 windows, in the years 1970 to 2200."},
 		toParameter, zoneParameter,
-		{Name: "format", Example: "json", Values: []any{"json", "csv"}, Synonyms: []string{"fmt", "output"},
+		{Name: "format", Example: "json", Values: []any{"json", "csv"},
 			Text: "The form of the response. By default, the Accept header decides; " +
 				"if that header names neither JSON nor CSV, the response is JSON."}}
 	sumParameters = []query.Parameter{
-		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
+		{Name: "from", Example: "2026-12-17T00:00:00Z",
 			Text: fromText + "The default is the beginning of 1970."},
 		toParameter, zoneParameter}
 	sectionParameters = []query.Parameter{{Name: "prefix", Example: "recipes/",
@@ -138,7 +124,6 @@ var (
 			Text: "The length of the chart's windows. The default is 1d."},
 		{Name: "limit", Example: 5, Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 	streamParameters = []query.Parameter{{Name: "heartbeat", Example: 1, Values: []any{0, 1},
-		Synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
 			`at the interval that its data states in milliseconds, {"every":25000}. The default is 0.`}}
 )
@@ -146,20 +131,20 @@ var (
 // routes is the read API.
 var routes = []route{
 	{
-		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes, hasWindows: true,
+		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes,
 		summary: "The total of a video, and two counts for each length of window: that of the current window, " +
 			"and that of the last closed window that had likes.",
 		query:   []query.Parameter{afterParameter, ticketParameter},
 		example: response.Likes{VideoCounts: exampleCounts, Freshness: exampleFreshness},
 	},
 	{
-		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes, hasWindows: true,
+		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes,
 		summary: "The totals and the counts of several videos, in the order of the ids, all as of the same instant.",
 		query:   slices.Concat(listParameters, []query.Parameter{afterParameter, ticketsParameter}),
 		example: response.Many{Videos: []response.VideoCounts{exampleCounts}, Freshness: exampleFreshness},
 	},
 	{
-		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true, hasWindows: true,
+		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true,
 		summary: "A stream of server-sent events with the current counts of videos, and then each change. " +
 			"The events are feed_state, " +
 			"live_counts, and live_aggregations_1, _5 and _10 for windows that have closed. " +
@@ -185,7 +170,7 @@ var routes = []route{
 		sample: "event: totals\ndata: " + string(respond.Encode(exampleTotals)) + "\n\n",
 	},
 	{
-		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory), strict: true,
+		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory),
 		summary: "The final counts of a video in closed windows, oldest first. " +
 			"Windows without likes or unlikes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
@@ -195,7 +180,7 @@ var routes = []route{
 		other:   "text/csv", sample: string(csv("cat", exampleHistory.Counts)),
 	},
 	{
-		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum), strict: true,
+		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum),
 		summary: "The sum of a video's final counts in a period, without erased likes. Imported likes need a backfill. " +
 			"The period is widened to the shortest windows that the history still has, " +
 			"but neighboring days in 'tz' never overlap; " +
@@ -205,8 +190,7 @@ var routes = []route{
 		example: sumAnswer{"cat", exampleSum},
 	},
 	{
-		path: "/likes/history", name: "site_history", serve: ofSite((*gateway).serveHistory),
-		listing: true, strict: true,
+		path: "/likes/history", name: "site_history", serve: ofSite((*gateway).serveHistory), listing: true,
 		summary: "The history of all videos together, of those with a prefix, or of a list. " +
 			"It is like that of a video, but has no id and no totals.",
 		query:   slices.Concat(historyParameters, sectionParameters),
@@ -214,7 +198,7 @@ var routes = []route{
 		other:   "text/csv", sample: string(csv(site, exampleHistory.Counts)),
 	},
 	{
-		path: "/likes/sum", name: "site_sum", serve: ofSite((*gateway).serveSum), listing: true, strict: true,
+		path: "/likes/sum", name: "site_sum", serve: ofSite((*gateway).serveSum), listing: true,
 		summary: "The sum of the final counts of all videos in a period, of those with a prefix, or of a list. " +
 			"The period is widened as for a video.",
 		query:   slices.Concat(sumParameters, sectionParameters),
@@ -239,7 +223,7 @@ var routes = []route{
 		other: "image/svg+xml", sample: string(response.Badge(3461, exampleFreshness)),
 	},
 	{
-		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true, strict: true,
+		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true,
 		summary: "The videos with the most likes in a window, or between two dates. Unlikes are subtracted. " +
 			"A ranking with dates, or of an hour or more, includes late likes, as the sums do. " +
 			"A shorter window leaves them out, " +
@@ -250,7 +234,7 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending/stream", name: "trending_stream", serve: (*gateway).serveTrendingStream, stream: true,
-		listing: true, strict: true,
+		listing: true,
 		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
 			"at most twice a second. The events are 'feed_state' and 'trending'. " +
 			"The event 'trending' carries the response to GET /videos/trending.",

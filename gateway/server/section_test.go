@@ -74,7 +74,7 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 			t.Errorf("as CSV: got %q in %s, want %q", body, name, want)
 		}
 		for query, want := range map[string]string{
-			"ids=a,b": "use 'id'", "id=a&id=%01": "control",
+			"ids=a,b": "this route takes", "id=a&id=%01": "control",
 			"id=food/pie,news:1": "repeat the parameter", "id=%2Cnone%2C+foodie": "repeat the parameter",
 		} {
 			for _, path := range []string{"/likes/sum?", "/likes/history?", "/videos/trending?window=1d&"} {

@@ -74,7 +74,7 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 			"window=all&prefix=a/&of=last": "of: ",
 			june + "&of=both":              "of: ",
 			june + "&window=1d":            "window: has no effect",
-			"window=1d&since=1999-01-01":   "use 'from'",
+			"window=1d&since=1999-01-01":   "this route takes",
 			"from=yesterday":               "from: ",
 			"from=2001-01-01":              "must be before",
 		} {

@@ -31,20 +31,20 @@ var viewerRoute = route{
 		"The header Link then leads to the next page. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
 	query: []query.Parameter{
-		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,
+		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog",
 			Text: "Up to 200 video ids, written as for /videos/likes. The list may be empty."},
 		listParameters[1],
-		{Name: "after", Example: "3.1207.5f0c9a1e", Synonyms: []string{"receipt"},
+		{Name: "after", Example: "3.1207.5f0c9a1e",
 			Text: "The receipt of this viewer's last write. The response then includes that write. " +
 				"Its counts may lag: 'counts.counted' is true if they include the write, and false if they may lack it."},
 		{Name: "counts", Example: 1, Values: []any{0, 1},
 			Text: "With 1, the member 'counts' has the response of /videos/likes for the given videos, or for those " +
 				"of the page. The default is 0."},
-		{Name: "limit", Example: defaultPage, Synonyms: limitSynonyms,
+		{Name: "limit", Example: defaultPage,
 			Text: "The length of a page, from 1 to 200. The default is 50."},
-		{Name: "cursor", Example: "", Synonyms: []string{"page", "offset", "next", "before", "page_token"},
+		{Name: "cursor", Example: "",
 			Text: "The member 'cursor' of the previous page."},
-		{Name: "ticket", Example: ticketsParameter.Example, Synonyms: ticketsParameter.Synonyms,
+		{Name: "ticket", Example: ticketsParameter.Example,
 			Text: "With 'counts', tickets as for /totals. If counts need tickets, those of a page need a server key."}},
 	example: checkAnswer{[]string{"cat"}, nil, exampleFreshness},
 }
@@ -97,12 +97,13 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q, err := viewerRoute.parse(w.Header(), r, "")
+	named, _ := viewerOf(sentPath(r))
+	q, err := viewerRoute.parse(r, respond.Takes{Viewer: named})
 	if err != nil {
 		return err
 	}
 	if _, err := query.Optional(q, "counts", query.ParseSwitch); err != nil {
-		respond.Warn(w.Header(), "counts is ignored: expected one value, 1 or 0")
+		return err
 	}
 	after, err := query.Optional(q, "after", pairs.ParseReceipt)
 	if err != nil {

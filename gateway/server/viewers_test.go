@@ -168,9 +168,9 @@ func TestReadsOfAViewer(t *testing.T) {
 			w.read("ann/likes?"+query, 200, `{"liked":[`+liked+`],"as_of":"1970-01-01T00:00:05.000Z","stale":false}`)
 		}
 		for query, text := range map[string]string{
-			longest + "&id=b": "1 to 200", "id=": "empty", "ids=cat&limit=1": "without 'ids'", "video=cat": "use 'ids'",
-			"limit=0": "1 to 200", "limit=201": "1 to 200", "cursor=x": "not a cursor", "cursor=e30": "not a cursor", "page=2": "use 'cursor'",
-			"after=undefined": "not a receipt", "receipt=0.1": "use 'after'", "after=7.1": "read without it",
+			longest + "&id=b": "1 to 200", "id=": "empty", "ids=cat&limit=1": "without 'ids'", "video=cat": "this route takes",
+			"limit=0": "1 to 200", "limit=201": "1 to 200", "cursor=x": "not a cursor", "cursor=e30": "not a cursor", "page=2": "this route takes",
+			"after=undefined": "not a receipt", "receipt=0.1": "this route takes", "after=7.1": "read without it",
 		} {
 			w.read("ann/likes?"+query, 400, text)
 		}
@@ -265,7 +265,7 @@ func TestViewersMatchTheReference(t *testing.T) {
 		check("me/likes?limit=1&counts=1", ann, 200, `"counts":{"videos":[{"id":"cat","total":0,`)
 		check("me/likes?ids=dog&counts=1", ann, 200, `"liked":[],"counts":{"videos":[{"id":"dog","total":0,`)
 		check("me/likes?ids=&counts=1&after="+receipt("ann", 3), ann, 200, `"counts":{"videos":[],"counted":false,`)
-		check("me/likes?ids=cat&counts=1792", ann, 200, `{"liked":["cat"],"as_of"`)
+		check("me/likes?ids=cat&counts=1792", ann, 400, "expected 1 or 0")
 		check("bob/likes", ann, 403, "own viewer")
 		check("bob/likes", "", 401, "token")
 		check("bob/likes", ann+"x", 401, "token")

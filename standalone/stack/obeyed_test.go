@@ -9,19 +9,12 @@ import (
 	"distributed-counter/internal/testing/race"
 )
 
-// withoutFigures lists the requests that neither count nor show likes.
-var withoutFigures = []string{
-	"API GET /videos/metadata", "gateway GET /config.json", "gateway GET /whoami", "gateway GET /replica"}
-
-// A route takes what would change a figure, as its document says, or refuses it.
+// A route takes the parameters that its document lists, and refuses all others.
 func TestEveryRouteObeysOrRefuses(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	at, server, _ := openSite(t)
 	for _, op := range operations(t, at) {
-		if slices.Contains(withoutFigures, op.name) {
-			continue
-		}
 		url, body := op.usual("ann", "cat", "")
 		refused := func(url, body string, headers ...string) {
 			t.Helper()
@@ -32,18 +25,21 @@ func TestEveryRouteObeysOrRefuses(t *testing.T) {
 		if status, answer := decided(t, op.method, url, body, server); status/100 != 2 {
 			t.Errorf("%s: %d %s", op.name, status, answer)
 		}
-		says := map[string]string{"count": "5", "video": "dog", "viewer": "bob"}
-		if op.method == http.MethodGet {
-			says = map[string]string{"from": "2025-01-01", "to": "2025-02-01", "since": "2025-01-01", "window": "1d",
-				"year": "2025", "prefix": "a/", "video": "dog", "viewer": "bob"}
-			status, answer := decided(t, op.method, url+"&format=json", "", server)
-			if status != http.StatusOK && !strings.HasSuffix(op.name, "/stream") {
-				t.Errorf("%s with format=json: %d %s", op.name, status, answer)
+		if status, answer := decided(t, op.method, url+"&key=of-a-proxy&_=1", body, server); status/100 != 2 {
+			t.Errorf("%s with harmless parameters: %d %s", op.name, status, answer)
+		}
+		for _, name := range op.parameters {
+			if _, answer := decided(t, op.method, url+"&"+name+"=1", body, server); strings.Contains(answer, "no parameter") {
+				t.Errorf("%s: %s", op.name, answer)
 			}
 		}
+		says := map[string]string{"count": "5", "video": "dog", "viewer": "bob", "from": "2025-01-01", "unheard_of": "1"}
 		for name, value := range says {
 			if !slices.Contains(op.parameters, name) {
 				refused(url+"&"+name+"="+value, body)
+			}
+			if op.method == http.MethodGet && (op.parameters == nil || strings.HasPrefix(op.name, "API")) {
+				continue // it shows no likes
 			}
 			member := `{"` + name + `":"` + value + `"`
 			if rest, has := strings.CutPrefix(body, "{"); has {

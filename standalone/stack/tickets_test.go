@@ -59,9 +59,7 @@ func (op operation) usual(viewer, video, ticket string) (url, body string) {
 	case "API POST /likes":
 		return url, `{"likes":[{"video":"` + video + `","key":"k","ticket":"` + ticket + `"}]}`
 	case "API POST /erasures":
-		return op.url + "?", `{"videos":["never-liked"]}`
-	case "API DELETE /viewers/{viewer}":
-		return strings.TrimSuffix(url, "_=1"), ""
+		return url, `{"videos":["never-liked"]}`
 	case "gateway POST /statistics":
 		body = `{"videos":["` + video + `"]}`
 	case "API POST /guests":
@@ -73,7 +71,7 @@ func (op operation) usual(viewer, video, ticket string) (url, body string) {
 	if slices.Contains(op.parameters, "counts") {
 		url += "&counts=1"
 	}
-	if ticket != "" {
+	if ticket != "" && slices.Contains(op.parameters, "ticket") {
 		url += "&ticket=" + ticket
 	}
 	return url, body

@@ -297,13 +297,12 @@ func TestListParameters(t *testing.T) {
 		}
 	}
 	for query, want := range map[string]string{
-		"Limit=1": "write 'limit'", "IDs=a": "write 'ids'", "Q=a": "write 'q'", "limit=0": "1 to 10000",
-		"limit=10001": "1 to 10000", "offset=-1": "offset", "offset=1.5": "integer", "q=&q=b": "twice",
+		"Limit=0":     "1 to 10000",
+		"limit=10001": "1 to 10000", "offset=-1": "offset", "offset=1.5": "integer", "q=&q=b": "more than once",
 		"q=100%": "%25", "ids=%FF": "UTF-8", strings.Repeat("ids=a&", 201): "at most 200",
 	} {
-		w := get(a, "?"+query)
-		if w.Body.String() != get(a, "").Body.String() || !strings.Contains(w.Header().Get("Warning"), want) {
-			t.Errorf("%.60s: %v %s, want all videos and a warning with %s", query, w.Header(), w.Body, want)
+		if w := get(a, "?"+query); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
+			t.Errorf("%.60s: %d %s, want a refusal with %s", query, w.Code, w.Body, want)
 		}
 	}
 	w := get(a, "?ids=Cat")

@@ -1,12 +1,16 @@
 package catalog
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"distributed-counter/internal/http/respond"
 )
 
 // MaxPage is the greatest number of videos in one answer.
@@ -22,58 +26,40 @@ type listQuery struct {
 	ids           []string // nil stands for all videos
 }
 
-var listParameters = []string{"offset", "limit", "q", "ids"}
+// Parameters are the names that [Server.Serve] reads from a query.
+var Parameters = []string{"offset", "limit", "q", "ids"}
 
-// parseListQuery leaves out each parameter that it cannot use, and calls warn for it. A refusal would break clients
-// of the releases that ignore the whole query.
-func parseListQuery(raw string, warn func(format string, args ...any)) listQuery {
-	values := listValues(raw, warn)
-	q := listQuery{search: values.Get("q"), ids: values["ids"]}
-	if len(q.ids) > maxIDs {
-		warn("ids is ignored: send at most %d in one request, not %d", maxIDs, len(q.ids))
-		q.ids = nil
-	}
-	number := func(name string, least, most, otherwise int) int {
-		text := strings.TrimSpace(values.Get(name))
-		if text == "" {
-			return otherwise
-		}
-		n, err := strconv.Atoi(text)
-		if err != nil || n < least || n > most {
-			warn("%s is ignored: expected an integer from %d to %d", name, least, most)
-			return otherwise
-		}
-		return n
-	}
-	q.offset, q.limit = number("offset", 0, math.MaxInt32, 0), number("limit", 1, MaxPage, MaxPage)
-	return q
-}
-
-// listValues decodes the parameters that the list knows. Unlike [url.ParseQuery], it ignores the others even if they
-// are malformed, and takes a semicolon as text.
-func listValues(raw string, warn func(format string, args ...any)) url.Values {
+func parseListQuery(raw string) (listQuery, error) {
 	values := url.Values{}
-	for pair := range strings.SplitSeq(raw, "&") {
-		name, value, _ := strings.Cut(pair, "=")
-		name, _ = url.QueryUnescape(name)
-		name, _, _ = strings.Cut(name, "[") // axios, jQuery and PHP send ids[]=a or ids[0]=a
-		i := slices.IndexFunc(listParameters, func(known string) bool { return strings.EqualFold(known, name) })
-		if i < 0 {
-			continue
-		}
+	for name, value := range respond.Parameters(raw) {
 		value, err := url.QueryUnescape(value)
 		switch {
-		case name != listParameters[i]:
-			warn("there is no parameter '%s': write '%s'", name, listParameters[i])
+		case !slices.Contains(Parameters, name):
 		case err != nil || !utf8.ValidString(value):
-			warn("a value of %s is ignored, since it is not percent-encoded UTF-8: write a percent sign as %%25", name)
+			return listQuery{}, fmt.Errorf("%s: expected percent-encoded UTF-8: write a percent sign as %%25", name)
 		case name != "ids" && values.Has(name) && values.Get(name) != value:
-			warn("%s appears twice with different values, and the first counts: send one", name)
+			return listQuery{}, fmt.Errorf("%s: given more than once, with different values: expected one value", name)
 		default:
 			values.Add(name, value)
 		}
 	}
-	return values
+	if n := len(values["ids"]); n > maxIDs {
+		return listQuery{}, fmt.Errorf("ids: expected at most %d in one request, not %d", maxIDs, n)
+	}
+	number := func(name string, least, most, otherwise int) (int, error) {
+		text := strings.TrimSpace(values.Get(name))
+		if text == "" {
+			return otherwise, nil
+		}
+		n, err := strconv.Atoi(text)
+		if err != nil || n < least || n > most {
+			return 0, fmt.Errorf("%s: expected an integer from %d to %d", name, least, most)
+		}
+		return n, nil
+	}
+	offset, offsetErr := number("offset", 0, math.MaxInt32, 0)
+	limit, limitErr := number("limit", 1, MaxPage, MaxPage)
+	return listQuery{offset, limit, values.Get("q"), values["ids"]}, cmp.Or(offsetErr, limitErr)
 }
 
 // encode returns the query of a URL. It writes a space as %20, which no gateway takes for a plus sign.

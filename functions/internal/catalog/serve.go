@@ -80,10 +80,10 @@ func (s *Server) Has(id []byte) bool {
 
 // Serve answers a request, or returns a [respond.Error] for the caller to answer with.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request) error {
-	respond.WarnOfUnknown(w.Header(), r.URL.RawQuery, listParameters...)
-	q := parseListQuery(r.URL.RawQuery, func(format string, args ...any) {
-		respond.Warn(w.Header(), fmt.Sprintf(format, args...))
-	})
+	q, err := parseListQuery(r.URL.RawQuery)
+	if err != nil {
+		return respond.NewError(http.StatusBadRequest, err.Error())
+	}
 	p, ok := s.await(r.Context().Done(), q)
 	if !ok || !s.unread.TryAcquire(p.own) {
 		return respond.NewError(http.StatusTooManyRequests, "too many searches at once: try again in a second")

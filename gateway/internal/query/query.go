@@ -18,9 +18,8 @@ import (
 type Parameter struct {
 	Name, Text string
 	Example    any
-	Values     []any    // the documented values; nil if they are too many to list
-	Synonyms   []string // names that people guess; they are refused, since the answer is not the one that was meant
-	Shown      string   // the value in the example on the reference page; "" leaves the parameter out
+	Values     []any  // the documented values; nil if they are too many to list
+	Shown      string // the value in the example on the reference page; "" leaves the parameter out
 }
 
 // Args holds the parameters of a request that its route takes, in the order of the request.
@@ -33,8 +32,8 @@ type Arg struct {
 	raw   string // the value as it was sent, still percent-encoded
 }
 
-// Parse returns the arguments for the given parameters. It accepts their names in any letter case, and refuses
-// their synonyms. It skips all other names, because clients add such names to bypass caches.
+// Parse returns the arguments for the given parameters. It accepts their names in any letter case, and skips all
+// other names.
 func Parse(raw string, parameters []Parameter) (Args, error) {
 	var q Args
 	for pair := range strings.SplitSeq(raw, "&") {
@@ -53,8 +52,6 @@ func Parse(raw string, parameters []Parameter) (Args, error) {
 		for _, p := range parameters {
 			if name == p.Name {
 				q = append(q, Arg{p.Name, value, rawValue})
-			} else if slices.Contains(p.Synonyms, name) {
-				return nil, BadRequest("there is no parameter '%s': use '%s'", name, p.Name)
 			}
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/likes"
@@ -73,7 +72,7 @@ func WriteError(w http.ResponseWriter, r *http.Request, err error, otherwise str
 // Warn adds the header Warning to the answer to a request that is accepted, although a part of it has no effect.
 // Only the first warning is kept, so that a long request cannot cause long headers.
 func Warn(h http.Header, text string) {
-	if old := h.Get("Warning"); old == "" || strings.HasPrefix(old, `299 - "`+unknownWarning) {
+	if h.Get("Warning") == "" {
 		h.Set("Warning", "299 - "+strconv.QuoteToASCII(text)) // 299 is "miscellaneous persistent warning"
 	}
 }
