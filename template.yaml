@@ -121,9 +121,9 @@ Parameters:
     Default: auto
     AllowedValues: [auto, open, single, "off"]
     Description: >-
-      What a request without a server key may do. With auto or single, it may add one like; with "off", it may write
-      only hearts, with a ticket; with open, it may add or remove any number of likes. Viewers need another value than
-      auto. See docs/access.md.
+      What a request without a server key may do. With single, it may add one like; with "off", it may write only
+      hearts, with a ticket; with open, it may add or remove any number of likes. auto means "off" with tokens or
+      guests, and otherwise single. See docs/access.md.
   VideoIds:
     Type: String
     Default: ""
@@ -336,7 +336,7 @@ Rules:
     Assertions:
       - Assert: !Or [!Not [!Equals [!Ref ApiKeys, ""]], !Not [!Equals [!Ref TokenIssuer, ""]], !Equals [!Ref Guests, "on"]]
         AssertDescription: Viewers need ApiKeys, tokens or Guests.
-      - Assert: !Not [!Equals [!Ref Anonymous, auto]]
+      - Assert: !Or [!Not [!Equals [!Ref Anonymous, auto]], !Not [!Equals [!Ref TokenIssuer, ""]], !Equals [!Ref Guests, "on"]]
         AssertDescription: >-
           Anonymous likes would let a viewer like again and again. Set Anonymous to "off", or to single if your site
           sends such likes too.

@@ -162,7 +162,7 @@ func checkForPrograms(file *envfile.File) error {
 	if v := s.Pairs(); v.On && !v.NeedsNoCredentials && v.Secret == "" {
 		return errors.New("COUNTER_VIEWERS_SECRET is not set: give it a random text of 32 bytes or more")
 	}
-	if v := s.Pairs(); v.On && !v.NeedsNoCredentials && auth.Anonymous(s.Anonymous) == auth.Auto {
+	if v := s.Pairs(); v.On && !v.NeedsNoCredentials && s.Auth(nil).Anonymous == auth.Auto {
 		return errors.New("COUNTER_ANONYMOUS is not set: write off, or single if your site also sends anonymous likes")
 	}
 	quiet := slog.New(slog.DiscardHandler)

@@ -80,15 +80,15 @@ func TestServerSettingsNameTheLine(t *testing.T) {
 	}
 }
 
-// With viewers, the API would not start without a choice.
+// With viewers and only server keys, the API would not start without a choice.
 func TestServerSettingsSayWhoMayLikeAnonymously(t *testing.T) {
 	for line, want := range map[string]string{
 		"COUNTER_ANONYMOUS=open":   "open",
 		"COUNTER_ANONYMOUS=single": "single",
-		"":                         "",
-		"COUNTER_ANONYMOUS=' '":    "",
-		"COUNTER_ANONYMOUS=auto":   "",
-		"CONTER_ANONYMOUS=off":     "",
+		"":                         "auto",
+		"COUNTER_ANONYMOUS=' '":    "auto",
+		"COUNTER_GUESTS=off\nCOUNTER_TOKEN_ISSUER=\nCOUNTER_TOKEN_AUDIENCE=\nCOUNTER_TOKEN_SECRET=\n" +
+			"COUNTER_API_KEYS=site:" + strings.Repeat("0a", 32): "",
 		"COUNTER_VIEWERS=off\nCOUNTER_GUESTS=off": "auto",
 	} {
 		text := strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", "", 1) + line

@@ -30,7 +30,7 @@ func run(ctx context.Context, p *process.Process) error {
 	}
 	cfg.Kafka, cfg.Registerer, cfg.Tracer = p.Kafka, p.Registry, p.Tracer
 	if cfg.Auth.Anonymous == auth.Auto && cfg.Viewers.On && !cfg.Viewers.NeedsNoCredentials {
-		// Some sites want both, and a refused like is lost, so no default is right.
+		// There are only server keys. Some such sites take anonymous likes too, so no default is right.
 		return errors.New("COUNTER_VIEWERS is on, but anonymous likes would let a viewer like again and again: " +
 			"set COUNTER_ANONYMOUS to off, or to single if your site sends such likes too")
 	}

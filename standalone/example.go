@@ -34,7 +34,7 @@ func curl(s settings.Settings, p stack.Place) string {
 		ticket = fmt.Sprintf("'?ticket='$(%s ticket %s)", counter(os.Args[0]), id)
 	}
 	switch {
-	case auth.Anonymous(s.Anonymous) != auth.Off:
+	case access.Anonymous != auth.Off:
 		return fmt.Sprintf("curl -X POST %s/videos/%s/likes%s", api, video, ticket)
 	case viewers && cannotSign == nil:
 		return fmt.Sprintf("curl -X PUT --oauth2-bearer $(%s token ann) %s/viewers/me/likes/%s%s",

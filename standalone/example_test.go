@@ -64,8 +64,8 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		"plain":  {"COUNTER_TRIAL=", "", 13},
 		"single": {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
 		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 25},
-		"tokens": {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
-		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
+		"tokens": {tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
+		"guests": {"COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"tickets": {"COUNTER_ANONYMOUS=single COUNTER_VIEWERS=off COUNTER_TICKET_FOR=likes COUNTER_TICKET_SECRET=" +
 			strings.Repeat("t", 32) + keys, "KEY=" + key, 21},

@@ -267,9 +267,9 @@ class Overlays(unittest.TestCase):
         self.assertEqual(set(named(built("production"), "ConfigMap", "likes-dashboards")["data"]), dashboards)
 
     def test_access_is_limited_only_by_its_component(self):
-        self.assertNotIn("COUNTER_ANONYMOUS", environment(built("production"), pods(built("production"))["api"]))
+        self.assertNotIn("COUNTER_API_RATE", environment(built("production"), pods(built("production"))["api"]))
         resources = with_components("access")
-        self.assertEqual(environment(resources, pods(resources)["api"])["COUNTER_ANONYMOUS"], "single")
+        self.assertEqual(environment(resources, pods(resources)["api"])["COUNTER_API_RATE"], "5")
         holders = {name for name, each in pods(resources).items() if {"secretRef": {"name": "access"}} in container(each)["envFrom"]}
         self.assertEqual(holders, {"api", "gateway", "counter"})
         policy = named(resources, "NetworkPolicy", "issuer")["spec"]
@@ -286,7 +286,7 @@ class Overlays(unittest.TestCase):
     def test_access_outlives_its_component(self, resources):
         cluster = resources + of_kind(with_components("access"), "ConfigMap")  # kubectl apply deletes nothing
         for name in "api", "gateway":
-            self.assertEqual(environment(cluster, pods(resources)[name])["COUNTER_ANONYMOUS"], "single")
+            self.assertEqual(environment(cluster, pods(resources)[name])["COUNTER_API_RATE"], "5")
 
     def test_the_api_accepts_the_settings_of_access(self):
         resources = with_components("access")

@@ -10,6 +10,12 @@ const writes = { off: 0, auto: 1, single: 1, open: 2 };
 const lists = { private: 0, auto: 1, public: 2 };
 const limit = (number) => Number(number) || Infinity;
 
+// asRead returns the variables as the function reads them: with tokens or guests, auto means off.
+function asRead(given) {
+  const hasTokens = given.COUNTER_TOKEN_ISSUER || given.COUNTER_GUESTS === 'on';
+  return hasTokens && given.COUNTER_ANONYMOUS === 'auto' ? { ...given, COUNTER_ANONYMOUS: 'off' } : given;
+}
+
 // For each parameter: its variable, and whether a change lets more in. The others can only make likes fail.
 const variables = {
   anonymous: ['COUNTER_ANONYMOUS', (from, to) => writes[to] > writes[from]],
@@ -93,9 +99,9 @@ module.exports = class Parameters {
     const deployed = await this.find('Lambda', 'getFunction', { FunctionName });
     if (!deployed) return;
     if (stack && omitted('concurrency')) this.keepReservation(deployed.Concurrency?.ReservedConcurrentExecutions);
-    const { Variables: before = {}, Error: unreadable } = deployed.Configuration.Environment ?? {};
+    const { Variables = {}, Error: unreadable } = deployed.Configuration.Environment ?? {};
     if (unreadable) throw this.cannotCompare(unreadable.Message);
-    const after = { ...service.provider.environment, ...environment };
+    const [before, after] = [Variables, { ...service.provider.environment, ...environment }].map(asRead);
     const loosened = [];
     for (const [name, [variable, loosens]] of Object.entries(variables)) {
       const [from, to] = [before[variable], String(after[variable] ?? '')];

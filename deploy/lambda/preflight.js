@@ -136,7 +136,7 @@ function faultOfAccess(variables) {
   if (viewers === 'on' && !complete && guests === 'off' && !variables.COUNTER_API_KEYS) {
     return 'viewers need apiKeys or tokens, or guests';
   }
-  if (viewers === 'on' && variables.COUNTER_ANONYMOUS === 'auto') {
+  if (viewers === 'on' && !complete && guests === 'off' && variables.COUNTER_ANONYMOUS === 'auto') {
     return (
       'anonymous likes would let a viewer like again and again: ' +
       'add --param anonymous=off, or --param anonymous=single if your site sends such likes too'

@@ -191,10 +191,10 @@ test('parameters with which the function would not start are refused', () => {
 
 test('with guests', () => {
   const guests = ['guests=on', 'tokenSecret=arn:aws:secretsmanager:eu-central-1:123456789012:secret:tokens'];
-  const { Variables } = packaged('viewers=on', 'anonymous=off', ...guests).VideosLambdaFunction.Properties.Environment;
+  const { Variables } = packaged('viewers=on', ...guests).VideosLambdaFunction.Properties.Environment;
   assert.deepEqual([Variables.COUNTER_GUESTS, String(Variables.COUNTER_GUESTS_PER_HOUR)], ['on', '60']);
   refused(/guests need viewers=on/, () => packaged(...guests));
-  refused(/add --param anonymous=off/, () => packaged('viewers=on', ...guests));
+  refused(/add --param anonymous=off/, () => packaged('viewers=on', `apiKeys=site:${'0a'.repeat(32)}`));
 });
 
 test('with a prefix and viewers', () => {
@@ -337,6 +337,11 @@ test('the default closes an open API, and says how to keep it open', async () =>
   const [remedy] = (await deploys(true, structuredClone(deployed))).match(/(?<=401.*add: ).*/);
   assert.doesNotMatch(await deploys(true, deployed, remedy), /will get 401/);
   assert.doesNotMatch(await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'single' } }), /will get 401/);
+});
+
+test('a deployment without the guests does not let anonymous likes in', async () => {
+  const deployed = { Variables: { COUNTER_ANONYMOUS: 'auto', COUNTER_GUESTS: 'on' } };
+  assert.match(await deploys(false, deployed), /anonymous=off/);
 });
 
 test('a deployment of the function alone, or of a package, is checked too', async () => {

@@ -280,6 +280,7 @@ class Template(unittest.TestCase):
         self.assertFalse(Stack(**viewers).accepted())
         for choice in "off", "single", "open":
             self.assertTrue(Stack(Anonymous=choice, **viewers).accepted(), choice)
+        self.assertTrue(Stack(Guests="on", TokenSecret=TOKEN_SECRET, **viewers).accepted())
 
     def test_viewers_change_only_a_variable_and_a_right(self):
         msk = {"KafkaSasl": "aws-msk-iam", "MskCluster": "arn:aws:kafka:eu-central-1:1:cluster/likes/a", "Prefix": "staging."}

@@ -16,13 +16,17 @@ import (
 // Auth returns how callers are identified. [Load] does not check that these settings are complete, since a
 // processor may share an environment that lacks the secret.
 func (s Settings) Auth(log *slog.Logger) auth.Config {
-	return auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
+	c := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
 		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
 		Trial: s.TrialAsked, TrialAnyPeer: s.TrialAnyPeer,
 		TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
 		Viewer:       s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
 		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour,
 		ReadSecret: secretReader(s.TokenSecretID), Tickets: s.Tickets()}
+	if c.Anonymous == auth.Auto && c.HasTokens() { // whoever has a token could otherwise like again without it
+		c.Anonymous = auth.Off
+	}
+	return c
 }
 
 // secretReader returns the function that reads a secret of AWS Secrets Manager, or nil if the id is empty.
@@ -50,8 +54,8 @@ func accessRows() []Setting {
 	return append([]Setting{
 		row("COUNTER_ANONYMOUS", "auto", both,
 			"what callers without a server key may write: with single, one like per request, but no batches or unlikes; "+
-				"with open, everything; with off, nothing. auto is single, but open for the own machine of a trial. "+
-				"With viewers and credentials, an API server needs another value than auto (see access.md)",
+				"with open, everything; with off, nothing. auto is off with tokens or guests, and otherwise single, "+
+				"but open for the own machine of a trial. With viewers and only server keys, an API server needs another value",
 			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "auto", "open", "single", "off")),
 		row("COUNTER_VIDEO_IDS", "", both,
 			"what the whole id of a liked video must match; a like of another id gets 404, and stores nothing. "+

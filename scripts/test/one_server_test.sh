@@ -304,8 +304,8 @@ test_the_check_asks_as_a_visitor() {
   want "another site" "$(likes check)" "*cannot reach https://likes.localhost/health*refused"
   rm "$dir/likes.localhost.answer"
   want "no answer" "$(likes check)" "*cannot reach https://likes.localhost/health*your proxy*refused"
-  sed -i s/^COUNTER_ANON/CONTER_ANON/ "$dir/etc/settings.env"
-  want "a typo" "$(likes restart)$(cat "$dir/calls")" "*COUNTER_ANONYMOUS is not set*refused"
+  sed -i s/^COUNTER_VIEWERS_SECRET/CONTER_VIEWERS_SECRET/ "$dir/etc/settings.env"
+  want "a typo" "$(likes restart)$(cat "$dir/calls")" "*COUNTER_VIEWERS_SECRET is not set*refused"
 }
 
 test_the_check_wants_a_recent_copy() {

@@ -69,3 +69,18 @@ func TestRestrictingAnonymousLikesClosesViewers(t *testing.T) {
 		t.Error("with tokens, /docs lacks the routes of viewers")
 	}
 }
+
+func TestWithTokensOrGuestsNobodyLikesTwice(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	for _, environ := range [][]string{tokens, {"COUNTER_GUESTS=on", tokens[2]}} {
+		at, stop := startInMemory(t, small(t, t.TempDir(), environ...))
+		if status, body := ask(t, "POST", at.API+"/videos/cat/likes"); status != 401 || !strings.Contains(body, "PUT /viewers") {
+			t.Errorf("%s: an anonymous like: %d %s, want 401 with the viewers' route", environ, status, body)
+		}
+		if _, body := ask(t, "GET", at.Page+"/config.json"); !strings.Contains(body, `"anonymous":"off"`) {
+			t.Errorf("%s: the page gets %s, want no anonymous likes", environ, body)
+		}
+		stop()
+	}
+}

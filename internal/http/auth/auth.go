@@ -90,7 +90,8 @@ func (c Config) Check() error {
 
 func (c Config) hasSecret() bool { return c.Secret != "" || c.ReadSecret != nil }
 
-func (c Config) hasTokens() bool { return c.Issuer != "" || c.SecretIssuer != "" || c.Guests }
+// HasTokens reports whether the tokens of users or of guests are accepted.
+func (c Config) HasTokens() bool { return c.Issuer != "" || c.SecretIssuer != "" || c.Guests }
 
 // secretIssuer returns the issuers that the secret may name. They are never those of a provider by default.
 func (c Config) secretIssuer() string {
@@ -165,7 +166,7 @@ func New(cfg Config) (*Verifier, error) {
 	if v.tickets, err = cfg.Tickets.keyring(cfg); err != nil {
 		return nil, err
 	}
-	if cfg.hasTokens() {
+	if cfg.HasTokens() {
 		cfg.Log = cfg.Log.With("keys_of", "tokens")
 		if v.tokens, err = newTokens(cfg); err != nil {
 			return nil, err

@@ -51,8 +51,12 @@ func (v *Verifier) PermitWrite(c Caller, single bool) error {
 	if c.Server != "" || a.For(c) == Open || a.For(c) == Single && single {
 		return nil
 	}
-	rule := "likes need a server key here (COUNTER_ANONYMOUS is off)"
+	rule := "likes need a server key here, unless COUNTER_ANONYMOUS is single or open"
 	switch a {
+	case Off:
+		if v.tokens != nil {
+			rule = "a viewer likes with PUT /viewers/me/likes/{video}; other " + rule
+		}
 	case Single:
 		rule = "batches and unlikes need a server key here (COUNTER_ANONYMOUS is single)"
 	case Auto:
@@ -90,7 +94,7 @@ const (
 )
 
 // HasCredentials reports whether there are server keys or tokens.
-func (c Config) HasCredentials() bool { return len(c.ServerKeys) > 0 || c.hasTokens() }
+func (c Config) HasCredentials() bool { return len(c.ServerKeys) > 0 || c.HasTokens() }
 
 // ClosesViewers reports whether viewers need credentials that nobody can have.
 func (c Config) ClosesViewers() bool { return c.Anonymous.Restricts() && !c.HasCredentials() }

@@ -84,10 +84,10 @@ same "an anonymous like after export" "$(status --request POST $counter/api/vide
 
 say "== A typo, a folder that is read-only to the service, and settings that disagree"
 cp "$settings" "$work/settings"
-sed -i s/COUNTER_ANONYMOUS=/CONTER_ANONYMOUS=/ "$settings"
-for command in "likes "{restart,check} deploy/one-server/setup.sh; do refused "COUNTER_ANONYMOUS is not set" on sh -c "$command"; done
-sed -i /CONTER_ANONYMOUS=/d "$settings"
-refused "COUNTER_ANONYMOUS is not set" on deploy/one-server/setup.sh
+sed -i s/COUNTER_VIEWERS_SECRET=/CONTER_VIEWERS_SECRET=/ "$settings"
+for command in "likes "{restart,check} deploy/one-server/setup.sh; do refused "COUNTER_VIEWERS_SECRET is not set" on sh -c "$command"; done
+sed -i /CONTER_VIEWERS_SECRET=/d "$settings"
+refused "COUNTER_VIEWERS_SECRET is not set" on deploy/one-server/setup.sh
 on install -d -o likes /srv/likes
 { cat "$work/settings" && echo COUNTER_DATA_DIR=/srv/likes; } >"$settings"
 refused "cannot write to /srv/likes" on likes restart

@@ -22,9 +22,6 @@ sign_in
 file=$(cat "$settings") environment=$(values) before=$(state)
 
 give_jars "$kept/kafka"
-echo CONTER_ANONYMOUS=off >>"$settings"
-refused "COUNTER_ANONYMOUS is not set" on deploy/one-server/setup.sh
-echo "$file" >"$settings"
 follow Upgrade 2>&1 | tee "$work/upgrade"
 grep -q "^Warning: anybody" "$work/upgrade" || die "the upgrade does not say that the server is open"
 same "the file of settings" "$(head -n -4 "$settings")" "$file"
