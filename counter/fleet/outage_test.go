@@ -97,7 +97,7 @@ func TestHoldGivesUp(t *testing.T) {
 		"VIEWER stands still":                 {0, 0, 5*time.Minute + 20*time.Second},
 		"the processor restarts every minute": {0, 5, 50 * time.Second},
 		// Only one partition has many likes, and the others must not keep its panes open.
-		"the open panes fill the memory": {256 << 10, 0, 20 * time.Second},
+		"the open panes fill the memory": {1 << 10, 0, 20 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inPairSite(t, func(s *pairSite) {

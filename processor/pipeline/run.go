@@ -84,7 +84,6 @@ func (p *processor) stages(e *task.Env) []task.Stage {
 	stages := []task.Stage{
 		partition.New(e, partition.Options{
 			Keys: p.Keys, Sums: p.Memory.Sums, KeyFetch: p.Memory.KeyFetch, ClientOptions: e.Producers.ClientOptions,
-			Held: p.Memory.Videos / 4 * 3, // the rest is for idle videos, and for the commit that ends a hold
 		}),
 		count.New(e, count.Options{
 			PartRecords: p.PartRecords, KeepSums: p.KeepSums, Videos: p.Memory.Videos, Restore: p.Memory.Restore,

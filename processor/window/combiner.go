@@ -64,9 +64,8 @@ type Combiner struct {
 	// lateRepeat is set if, since the last Flush, a repeat was dropped while the watermark was ahead of all records.
 	lateRepeat bool
 
-	limit int64      // the watermark of commits stays at or before it; see [Combiner.Hold]
-	sent  int64      // the watermark of the last Flush
-	held  *heldPanes // nil without a hold
+	limit int64 // the watermark of commits stays at or before it; see [Combiner.Hold]
+	sent  int64 // the watermark of the last Flush
 
 	keysFrom int64 // set by TakeKeys: the keys of all records before this offset are already remembered
 
@@ -297,9 +296,6 @@ func (c *Combiner) flush(partitions int, level bool) Commit {
 		c.lags = c.lagsAfter(batches)
 		c.announced = partitions
 		c.endResume()
-	}
-	if c.held != nil {
-		c.chargeHeld()
 	}
 	c.flushed, c.sent = c.pos, c.sending()
 	c.reset()

@@ -144,7 +144,7 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		if current == nil || number != p {
 			current, number = c.pane(p, offset), p
 		}
-		if !c.part.has(d.ID) {
+		if !c.part.has(d.ID) || c.part.lacks(p) {
 			continue
 		}
 		if p != d.Pane {
@@ -158,9 +158,11 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		if c.videos.add(t, p, n, by) {
 			current.add(t)
 		}
-		if d.Kind.InWindows() {
+		switch {
+		case c.part.cut:
+		case d.Kind.InWindows():
 			c.queues.add(t, d.Likes+d.Unlikes)
-		} else {
+		default:
 			c.queues.addLast(t)
 		}
 	}

@@ -1,12 +1,8 @@
 package window_test
 
 import (
-	"fmt"
-	"math/rand/v2"
-	"strings"
 	"testing"
 
-	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
 
@@ -47,45 +43,4 @@ func TestHeldWatermark(t *testing.T) {
 	commit("a higher limit", 3*pane)
 	c.Release()
 	commit("the release", 10*pane)
-}
-
-// The estimate covers what a counter really needs, shrinks as panes close, and ignores likes that add no count.
-func TestHeldBytesCoverTheCounter(t *testing.T) {
-	pane := modelPane.Milliseconds()
-	for seed := range uint64(30) {
-		rng := rand.New(rand.NewPCG(seed, 0))
-		c := heldCombiner()
-		counter := window.NewCounter(window.Position{Identity: modelIdentity, Published: likes.Never, At: window.Progress{Frontier: likes.Never}})
-		empty, videos, panes, prefix := counter.Memory(), 1+rng.IntN(3000), 1+rng.Int64N(60), strings.Repeat("v", rng.IntN(60))
-		for offset := range int64(20) {
-			for range rng.IntN(500) {
-				h := likes.Headers{Kind: likes.Kind(rng.IntN(2))}
-				if err := c.AddLikes(c.Next(), rng.Int64N(panes)*pane, fmt.Append(nil, prefix, rng.IntN(videos)), &h); err != nil {
-					t.Fatal(err)
-				}
-			}
-			batches := c.Flush(1).Batches[0]
-			for i, b := range batches {
-				if _, err := counter.Fold(100*offset+int64(i), b); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if need := counter.Memory() - empty; c.HeldBytes() < need {
-				t.Fatalf("seed %d: the estimate is %d bytes, but the counter needs %d", seed, c.HeldBytes(), need)
-			}
-		}
-		var again [2]int
-		for i := range again {
-			if err := c.Add(c.Next(), panes*pane, []byte("cat")); err != nil {
-				t.Fatal(err)
-			}
-			c.Flush(1)
-			again[i] = c.HeldBytes()
-		}
-		c.AdvanceWatermark((panes + 1) * pane)
-		c.Hold((panes + 1) * pane)
-		if c.Flush(1); again[0] != again[1] || c.HeldBytes() != 0 {
-			t.Fatalf("seed %d: the same count twice takes %v bytes, and no open pane %d", seed, again, c.HeldBytes())
-		}
-	}
 }

@@ -158,7 +158,7 @@ func (w *world) rest() {
 				return
 			}
 		}
-		if lead.role == leads && lead.txn == nil && !lead.counter.Due() && !lead.counter.HasRunning() && !w.fold(lead) {
+		if lead.role == leads && lead.txn == nil && !lead.counter.Due() && !lead.counter.HasRunning() && !lead.resends() && !w.fold(lead) {
 			w.settle()
 			w.checkMembers(lead)
 			return

@@ -1,6 +1,8 @@
 package window_test
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"distributed-counter/processor/window"
@@ -178,7 +180,13 @@ func (w *world) publish(m *member) bool {
 
 // running takes running counts and opens their transaction.
 func (w *world) running(m *member) bool {
-	if m.counter.Next() < int64(m.caught) && m.caught > 0 && w.behind(m) || !m.counter.HasRunning() {
+	if m.counter.Next() < int64(m.caught) && m.caught > 0 && w.behind(m) {
+		return false
+	}
+	if m.resends() {
+		return w.resend(m)
+	}
+	if !m.counter.HasRunning() {
 		return false
 	}
 	running, err := m.counter.TakeRunning(m.store, 1+w.rng.IntN(5))
@@ -193,6 +201,27 @@ func (w *world) running(m *member) bool {
 	}
 	w.checkRunning(m, running)
 	m.running = running
+	return w.openFor(m)
+}
+
+func (m *member) resends() bool {
+	return m.counter.Position().Running != modelLive && !m.counter.Partial()
+}
+
+// resend opens a transaction with the running counts of all videos in the store.
+func (w *world) resend(m *member) bool {
+	var all []window.Value
+	for _, id := range slices.Sorted(maps.Keys(m.store.videos)) {
+		all = append(all, window.Value{ID: id, Video: m.store.videos[id]})
+	}
+	w.Resends++
+	m.running = m.counter.RunningOf(all)
+	m.counter.AllRunningSent(modelLive)
+	for _, r := range m.running { // a video without open likes has the counts of its own last pane
+		if want := w.oracle.running(r.ID, m.counter.Next()).Total; r.Total != want {
+			w.fault("the total of %s is sent again as %d, want %d", r.ID, r.Total, want)
+		}
+	}
 	return w.openFor(m)
 }
 

@@ -131,7 +131,7 @@ type tally struct {
 	Chunks, Splits, Late, Nights, Zombies, LostAnswers, Aborts, CombinerAborts int
 	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, RunningSent int
 	FoldedInPart, FollowedAhead, Grown, Cut, Recreated, Shrunk, Unlikes, Parts int
-	Together, ViewerTimes, Shares, Quiet, LeftOut, Packs                       int
+	Together, ViewerTimes, Shares, Quiet, LeftOut, Packs, Resends              int
 }
 
 func (a *tally) add(b *tally) {
@@ -168,6 +168,7 @@ func (a *tally) all() []namedInt {
 		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes}, {"sums of viewers", &a.ViewerTimes},
 		{"records with a share", &a.Shares}, {"records of a pane without a count", &a.Quiet},
 		{"commits that leave the partition out", &a.LeftOut}, {"counters that packed their videos", &a.Packs},
+		{"resends of all running counts", &a.Resends},
 	}
 }
 
@@ -177,6 +178,9 @@ const (
 	modelIdle  = 1000 // ms
 	modelVideo = 6
 )
+
+// modelLive is the topic of running counts.
+var modelLive = window.TopicID{7}
 
 // world is the state of one schedule, that is, of one random run of the model.
 type world struct {
@@ -247,7 +251,7 @@ func (w *world) begin(partitions, members int) {
 		w.addIngestion()
 	}
 	t := w.open(0) // write the position of a first start, when nothing is published
-	start := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}
+	start := window.Position{Identity: modelIdentity, Running: modelLive, Published: never, At: window.Progress{Frontier: never}}
 	w.write(t, change{value: start.Append(nil)})
 	t.state = committed
 	for i := range members {

@@ -20,7 +20,7 @@ const mostPackedPanes = 8
 // Pack makes room in a counter that is full, and reports whether an eighth of its memory is free afterwards. If not,
 // its [Counter.Successor] should take over. Pack must not be called between Plan and Apply.
 func (c *Counter) Pack() bool {
-	if c.part.done || len(c.panes.byNumber) > mostPackedPanes {
+	if c.part.done || len(c.heldPanes()) > mostPackedPanes {
 		return false
 	}
 	c.taken.End()
@@ -34,7 +34,7 @@ func (c *Counter) Pack() bool {
 
 // pack packs all videos but those that stay.
 func (c *Counter) pack(stays func(*tally) bool) {
-	for _, p := range c.panes.byNumber {
+	for _, p := range c.heldPanes() {
 		var kept, leaving []*tally
 		for _, t := range p.ordered() {
 			if stays(t) {

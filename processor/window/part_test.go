@@ -78,3 +78,47 @@ func TestLimitForgetsIdleVideos(t *testing.T) {
 		t.Error("the queue for running counts still holds videos, and keeps them in memory")
 	}
 }
+
+// After a long outage, the number of readings follows the memory that is missing, and not the number of panes.
+func TestManyPanesTakeFewReadings(t *testing.T) {
+	const panes, videosEach, shortage = 1000, 20, 8
+	combiner := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity, Known: true})
+	combiner.Hold(0)
+	var log [][]byte
+	for i := range int64(panes * videosEach) {
+		if err := combiner.Add(i, i/videosEach*modelPane.Milliseconds(), fmt.Appendf(nil, "v%d", i)); err != nil {
+			t.Fatal(err)
+		}
+		if i%500 == 0 {
+			log = append(log, combiner.Flush(1).Batches[0]...)
+		}
+	}
+	combiner.Release()
+	combiner.AdvanceWatermark((panes + 10) * modelPane.Milliseconds())
+	log = append(log, combiner.Flush(1).Batches[0]...)
+
+	c, store := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}), newShelf()
+	c.Limit(panes * videosEach * window.VideoBytes / shortage)
+	folds := 0
+	for c.Position().Published < panes {
+		switch {
+		case c.Full() && !c.Pack():
+			c = c.Successor()
+		case c.Next() < int64(len(log)):
+			folds++
+			if _, err := c.Fold(c.Next(), log[c.Next()]); err != nil {
+				t.Fatal(err)
+			}
+		default:
+			chunk, err := c.Plan(store, 1000)
+			if err != nil {
+				t.Fatal(err)
+			}
+			store.put(chunk)
+			c.Apply(chunk)
+		}
+	}
+	if len(store.videos) != panes*videosEach || folds > 3*shortage*len(log) {
+		t.Errorf("%d videos are published after %d readings, want %d after at most %d", len(store.videos), folds/len(log), panes*videosEach, 3*shortage)
+	}
+}

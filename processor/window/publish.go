@@ -92,6 +92,10 @@ func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
 			c.setPosition(chunk, c.progress.Frontier, "")
 			return chunk, nil
 		}
+		if c.part.lacks(number) {
+			c.setPosition(chunk, number, "")
+			return chunk, nil
+		}
 		done, err := c.planPane(chunk, published, number, limit)
 		if err != nil {
 			return nil, fmt.Errorf("plan publication of pane %d: %w", number, err)
@@ -134,6 +138,10 @@ func (c *Counter) setPosition(chunk *Chunk, published likes.Pane, cursor string)
 	pos := &chunk.Position
 	pos.Published, pos.Cursor = published, strings.Clone(cursor)
 	pos.Replay, pos.At = c.replayFrom(published)
+	if c.part.cut {
+		pos.Running = TopicID{}
+		chunk.endsPart = chunk.endsPart || c.part.lacks(published)
+	}
 	for i, last := range c.pos.Written {
 		if !pos.covers(last.Pane, []byte(last.Video)) {
 			pos.Written[i] = last

@@ -14,7 +14,7 @@ import (
 //	admin=HOST:PORT        every task; the value may be empty         0.2.0
 //	keys=1m30s             PARTITION, while it forgets keys early     0.3.0
 //	hold=12s               PARTITION, while it holds its watermark    0.16.0
-//	crowded=1800000000     PARTITION; see Crowded                     0.16.0
+//	crowded=1800000000     COUNT; see Crowded                         0.16.0
 //	sent=119               COUNT                                      0.4.0
 //	final=1800000000000    COUNT, once it has published a pane        0.9.0
 //	waits=12s              COUNT, while running counts wait long      0.7.0
@@ -48,7 +48,7 @@ type Offset struct {
 	// Hold is nil unless PARTITION holds its watermark for VIEWER's backlog. It says how long tasks have waited there
 	// while nothing has moved.
 	Hold *time.Duration
-	// Crowded is when the task ended such a hold for lack of memory, or zero. The other tasks then end theirs.
+	// Crowded is when the open panes last did not fit into COUNT's memory, or zero. That ends every such hold.
 	Crowded time.Time
 	// Sent is the offset before which COUNT's committed running counts include all sums, or nil if it is not stated.
 	// The group's offset itself says only what COUNT has folded.

@@ -145,6 +145,10 @@ func (c *countRun) nextPart() {
 	c.in.inParts = true
 	c.task.Progress.MemoryFull.Set(true)
 	c.env.Metrics.Parts.Inc()
+	c.task.Progress.Crowded.Set(time.Now())
+	if next.LacksPanes() { // a resend that has begun must begin again
+		c.resentTo, c.task.resentTo = "", ""
+	}
 	c.in.replayTo = max(c.in.replayTo, c.in.folded)
 	c.in.batches.Close()
 	c.counter, c.in.folded, c.in.remaining, c.in.parcel = next, 0, fetch.Fetched{}, nil

@@ -14,15 +14,15 @@ type notes struct {
 	Watermark Note[time.Time]
 
 	// These are PARTITION's.
-	Keys    Note[*time.Duration] // how long idempotency keys are remembered; nil unless that is less than configured
-	Hold    Note[*time.Duration] // how long a hold of the watermark has waited for VIEWER in vain; nil without a hold
-	Crowded Note[time.Time]      // when the task last ended such a hold for lack of memory
+	Keys Note[*time.Duration] // how long idempotency keys are remembered; nil unless that is less than configured
+	Hold Note[*time.Duration] // how long a hold of the watermark has waited for VIEWER in vain; nil without a hold
 
 	// These are COUNT's.
 	Sent       Note[*int64]    // committed running counts include the batches before this offset
 	Final      Note[time.Time] // the final counts of all panes before this instant are committed
 	Waiting    Note[time.Time] // since when running counts have waited for their turn; zero if none does
 	MemoryFull Note[bool]      // the task lacks memory for all videos, so it counts only some of them at a time
+	Crowded    Note[time.Time] // when the task last began a part for that reason
 }
 
 // Waited returns how long the oldest running counts have waited for their turn.

@@ -32,6 +32,7 @@ const released = math.MaxInt64
 
 // look is what a task has learned of VIEWER. Its fields were asked for in their order.
 type look struct {
+	crowded time.Time   // when COUNT was last out of memory for the open panes
 	at      time.Time   // by the brokers' clock
 	ends    []int64     // of the intents, by partition
 	handled []intentsAt // likewise

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
@@ -28,6 +29,8 @@ type hold struct {
 	began time.Time
 	looks chan look // closed if there is nothing to wait for
 	stop  func()
+
+	crowded time.Time // as of the last look
 }
 
 // overdue returns the start of a position's first open pane, and how long ago an idle task would have closed it.
@@ -97,6 +100,7 @@ func (r *partitionRun) seeViewer(l look, clicked bool) {
 	if r.hold.goal == nil {
 		r.Log.Info("final counts wait until the viewers' likes of the backlog are counted", "from", r.hold.from)
 	}
+	r.hold.crowded = l.crowded
 	r.hold.see(time.Now(), l)
 }
 
@@ -106,17 +110,13 @@ func (r *partitionRun) followViewer() {
 		return
 	}
 	now := time.Now()
-	if r.stage.Held > 0 && r.combiner.HeldBytes() > r.stage.Held/max(r.TopicSet.Summed(), 1) {
-		r.stage.crowdedAt.Store(now.Unix())
-		r.Progress.Crowded.Set(now)
-	}
 	watermark := r.hold.advance(now, r.combiner.Next())
 	switch {
 	case watermark == released:
 		r.Log.Info("the viewers' likes of the backlog are summed",
 			"took", now.Sub(r.hold.began).Round(time.Millisecond))
-	case r.stage.crowdedAt.Load() >= r.hold.began.Add(-crowdedFor).Unix():
-		r.warnOfLateViewers("the open panes would not fit into memory", "for the next outage, raise COUNTER_MEMORY_MIB")
+	case r.hold.crowded.After(r.hold.began.Add(-crowdedFor)):
+		r.warnOfLateViewers("the open panes do not fit into memory", "for the next outage, raise COUNTER_MEMORY_MIB")
 	case r.hold.timedOut(now):
 		r.warnOfLateViewers("VIEWER takes too long", "run counter status, which says what holds VIEWER up")
 	default:
@@ -127,8 +127,8 @@ func (r *partitionRun) followViewer() {
 	r.endHold()
 }
 
-// crowdedFor is how long no task holds its watermark after one has run out of memory. That task goes on sending sums,
-// which a hold of any other would keep in memory.
+// crowdedFor is how long no task holds its watermark after COUNT has run out of memory, so that a restart does not
+// begin the hold again.
 const crowdedFor = 10 * time.Minute
 
 func (r *partitionRun) warnOfLateViewers(cause, remedy string) {
@@ -165,12 +165,12 @@ func (t *partitionTask) watchViewer(ctx context.Context, since time.Time, looks 
 	}
 }
 
-// lookAtViewer also learns whether a task of another processor has run out of memory.
+// lookAtViewer also learns whether COUNT has run out of memory.
 func (t *partitionTask) lookAtViewer(ctx context.Context) (l look, err error) {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	viewers := t.TopicSet.Viewers
-	if err := t.learnOfCrowding(ctx); err != nil {
+	if l.crowded, err = t.lastCrowded(ctx); err != nil {
 		return look{}, err
 	}
 	l.at, _, _ = t.Clock.At(time.Now())
@@ -193,14 +193,14 @@ func (t *partitionTask) lookAtViewer(ctx context.Context) (l look, err error) {
 	return l, err
 }
 
-func (t *partitionTask) learnOfCrowding(ctx context.Context) error {
-	offsets, err := t.GroupOffsets(ctx, t.Group, t.Topics.Ingestion)
+func (t *partitionTask) lastCrowded(ctx context.Context) (last time.Time, _ error) {
+	offsets, err := t.GroupOffsets(ctx, schema.CountGroup(t.Group), t.Topics.Repartition)
 	for _, o := range offsets {
-		if at := o.Crowded.Unix(); at > t.stage.crowdedAt.Load() {
-			t.stage.crowdedAt.Store(at)
+		if o.Crowded.After(last) {
+			last = o.Crowded
 		}
 	}
-	return err
+	return last, err
 }
 
 // clickedSince reports whether any intent before the given ends is as new as a time.

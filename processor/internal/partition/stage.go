@@ -28,7 +28,6 @@ import (
 type Options struct {
 	Keys          window.KeyConfig
 	Sums          int   // the most sums between two transactions
-	Held          int   // bytes of COUNT's memory that held watermarks may fill; 0 means no limit
 	KeyFetch      int32 // bytes to request at a time when keys are read back
 	ClientOptions func(part string) []kgo.Opt
 }
@@ -40,8 +39,6 @@ type stage struct {
 	Options
 	progress sharedProgress
 	noSpace  atomic.Bool // keys have found the disk full, and it has not had space since
-
-	crowdedAt atomic.Int64 // when a task of the fleet last ended a hold for lack of memory, in Unix seconds
 }
 
 // New returns the stage PARTITION.
