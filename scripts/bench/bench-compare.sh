@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Measures this checkout against an older commit:
 #   scripts/bench/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
-# OLD is a commit. WHAT names the benchmark: throughput, pairs, latency, restore, takeover, gateway, videos or function.
+# OLD is a commit. WHAT names the benchmark: throughput, live, pairs, latency, restore, takeover, gateway, videos or function.
 # FLAGS are passed to the benchmark.
 # The benchmark itself is always built from this checkout. It runs the old and the new programs in turn,
-# ROUNDS times. Each run gets a new Kafka, except with WHAT=throughput. In that benchmark all runs share one Kafka,
+# ROUNDS times. Each run gets a new Kafka, except with throughput and live. In those, all runs share one Kafka,
 # because a newly started broker uses extra CPU and would distort the results. The output of the runs is kept in
 # dist/compare/, and benchstat compares the old results with the new ones.
 set -euo pipefail
@@ -21,8 +21,8 @@ commit=$(git rev-parse --verify --quiet "$old^{commit}") || die "OLD=$old: no su
 case $what in
   throughput) program=bench source=./test/bench/throughput ;;
   gateway) program=bench-gateway source=./test/bench/crowd ;;
-  pairs | latency | restore | takeover | videos | function) program=bench-$what source=./test/bench/$what ;;
-  *) die "WHAT=$what: expected throughput, pairs, latency, restore, takeover, gateway, videos or function" ;;
+  live | pairs | latency | restore | takeover | videos | function) program=bench-$what source=./test/bench/$what ;;
+  *) die "WHAT=$what: expected throughput, live, pairs, latency, restore, takeover, gateway, videos or function" ;;
 esac
 
 out=$PWD/dist/compare
@@ -61,6 +61,10 @@ measure() {
     BENCH_WARM=0 scripts/bench/bench.sh "$program" "${programs[@]}" "$@"
   fi | tee -a "$out/$side.txt"
 }
+if [ "$what" = live ]; then # it prints the comparison itself
+  scripts/bench/bench.sh bench-live -processor "$out/new/processor" -gateway "$out/new/gateway" -before "$out/old" -turns "$rounds" "$@"
+  exit
+fi
 : >"$out/old.txt"
 : >"$out/new.txt"
 if [ "$what" = throughput ]; then

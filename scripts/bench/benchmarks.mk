@@ -4,8 +4,8 @@
 
 BENCH ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
-WHAT ?= throughput ## what bench-compare measures: throughput, pairs, latency, restore, takeover, gateway, videos or function
-ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
+WHAT ?= throughput ## what bench-compare measures: throughput, live, pairs, latency, restore, takeover, gateway, videos or function
+ROUNDS ?= 4 ## how many times bench-compare measures each of the two versions
 PEERS ?= ## set to 1 to also measure the other systems in test/bench/peers, with bench or bench-pairs:  make bench PEERS=1
 
 .PHONY: bench

@@ -8,6 +8,8 @@
 // With -partitions or -rates, the command measures only those cases:
 //
 //	make bench-live BENCH="-who ours -partitions 96 -rates 2k,20k -for 5s"
+//
+// With -before, it compares two builds, or two settings, in ten minutes. `make bench-compare WHAT=live` builds both.
 package main
 
 import (
@@ -51,6 +53,10 @@ type options struct {
 	settings           []string
 	profile            bool
 	out, draw          string
+
+	before         string
+	settingsBefore []string
+	turns          int
 }
 
 func main() {
@@ -70,18 +76,27 @@ func main() {
 	flag.DurationVar(&o.warmStreams, "warm-streams", 45*time.Second, "how long Streams or Jet is warmed up likewise")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program that counts")
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program that shows counts")
-	flag.Func("set", "a `NAME=VALUE` for the processor and the gateway; may be repeated", func(setting string) error {
-		if !strings.Contains(setting, "=") {
-			return errors.New("expected NAME=VALUE")
-		}
-		o.settings = append(o.settings, setting)
-		return nil
-	})
+	flag.Func("set", "a `NAME=VALUE` for the processor and the gateway; may be repeated", settings(&o.settings))
+	flag.StringVar(&o.before, "before", "",
+		"only compare with the processor and the gateway in this `folder`, by default at 100k likes per second")
+	flag.Func("set-before", "a `NAME=VALUE` only for the programs of -before", settings(&o.settingsBefore))
+	flag.IntVar(&o.turns, "turns", 4, "with -before, how many turns of a minute each build gets")
 	flag.BoolVar(&o.profile, "profile", false, "save CPU profiles of the processor and the gateway for each row")
 	flag.StringVar(&o.out, "out", "dist/live/"+time.Now().Format("20060102-150405"), "folder for results and logs")
 	flag.StringVar(&o.draw, "draw", "", "only print and draw the results in this `folder` again; needs no broker")
 	debug.SetGCPercent(800) // the command shares the cores with what it measures
 	o.Main("bench live", func(ctx context.Context) error { return run(ctx, o) })
+}
+
+// settings returns the parser of a flag that adds a setting to a list.
+func settings(list *[]string) func(string) error {
+	return func(setting string) error {
+		if !strings.Contains(setting, "=") {
+			return errors.New("expected NAME=VALUE")
+		}
+		*list = append(*list, setting)
+		return nil
+	}
 }
 
 // numbers returns the parser of a flag with a list of numbers, which it sorts.
@@ -109,9 +124,15 @@ func run(ctx context.Context, o options) error {
 	}
 	contestants := strings.Split(o.who, ",")
 	unknown := slices.ContainsFunc(contestants, func(who string) bool { return names[who] == "" })
-	if flag.NArg() > 0 || unknown || o.span < time.Second || o.clients < 0 || o.clients > mostClients {
+	if flag.NArg() > 0 || unknown || o.span < time.Second || o.turns < 1 || o.clients < 0 || o.clients > mostClients {
 		return fmt.Errorf("usage: live [flags], with -who among ours, streams and jet, -for at least 1s, "+
 			"and -clients at most %d; see -h", mostClients)
+	}
+	if err := os.MkdirAll(o.out, 0o750); err != nil {
+		return err
+	}
+	if o.before != "" {
+		return compare(ctx, o)
 	}
 	for _, who := range contestants {
 		if who == ours {
@@ -120,9 +141,6 @@ func run(ctx context.Context, o options) error {
 		if err := rig.BuildJava(ctx, javaContestant(who)); err != nil {
 			return fmt.Errorf("%w; -who ours leaves %s out", err, names[who])
 		}
-	}
-	if err := os.MkdirAll(o.out, 0o750); err != nil {
-		return err
 	}
 	var all results
 	var failed error // a failure of one series does not cost the results of the others

@@ -92,6 +92,8 @@ func (t *trial) readAt(ctx context.Context, at time.Time) reading {
 // measure measures one rate, checks the totals, and prints the row.
 func (t *trial) measure(ctx context.Context, rate int, awaitPane bool) (row, error) {
 	switch {
+	case t.series.turn:
+		return t.measureTurn(ctx, rate)
 	case t.series.throttle:
 		return t.measureThrottled(ctx, rate)
 	case awaitPane:

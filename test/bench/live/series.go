@@ -25,6 +25,7 @@ type series struct {
 	pane       bool  // whether each row waits for a pane
 	sustain    bool  // whether to find the sustained rate
 	throttle   bool  // whether the broker is short of CPU in each row
+	turn       bool  // whether it is one turn of a comparison
 }
 
 func (s series) String() string {

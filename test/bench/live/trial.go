@@ -112,8 +112,8 @@ func (t *trial) startOurs(ctx context.Context) (err error) {
 	if t.series.clients == 0 {
 		return nil
 	}
-	gateway, url, err := t.run.Serve(lasting, t.o.gateway, "COUNTER_GATEWAY_ADDR",
-		"COUNTER_GATEWAY_DIR="+t.run.Path("counts"), "COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=0")
+	env := []string{"COUNTER_GATEWAY_DIR=" + t.run.Path("counts"), "COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=0"}
+	gateway, url, err := t.run.Serve(lasting, t.o.gateway, "COUNTER_GATEWAY_ADDR", append(env, t.o.settings...)...)
 	if err != nil {
 		return err
 	}
