@@ -4,29 +4,45 @@ import (
 	"context"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 )
 
-// longestRest bounds a rest, since a round that has waited for a restart says nothing about the load.
+// longestRest bounds a rest, so that a small COUNTER_LIVE_BUDGET or a restart does not hold a command up for long.
 const longestRest = 5 * time.Second
 
-// A Pacer spaces the large rounds of a verb. A verb waits only for the stage that takes a round, but the later stages
-// and the gateways have work with it too, and a backlog there would delay visitors' likes. So each round is followed by
-// a rest in proportion to its time, which is longer on a busy machine.
+// A Pacer spaces the large rounds of a command. A command waits only for the stage that takes a round, but a backlog in
+// the later stages would delay visitors' likes. So a round begins only when COUNT has sent the running counts of the
+// round before the last. The last one keeps the stages busy meanwhile.
 type Pacer struct {
-	Rest  float64       // as a multiple of a round's time
-	Fixed time.Duration // the part of that time that is no work
+	Cluster *Cluster
 
-	next time.Time
+	ends [2]kadm.ListedOffsets // of the repartition topic, after the last round but one, and after the last
 }
 
-// Round waits until the rest after the last round is over, and runs another.
+// Round waits until it is the turn of another round, and runs it. A look at COUNT that fails only costs the rest.
 func (p *Pacer) Round(ctx context.Context, run func() error) error {
-	if !wait.Sleep(ctx, time.Until(p.next)) {
-		return ctx.Err()
+	if p.ends[0] != nil {
+		_ = wait.Until(ctx, 50*time.Millisecond, longestRest, func() (bool, error) { return p.sent(ctx, p.ends[0]) })
 	}
-	began := time.Now()
-	err := run()
-	p.next = time.Now().Add(min(time.Duration(p.Rest*float64(time.Since(began)-p.Fixed)), longestRest))
-	return err
+	if err := run(); err != nil {
+		return err
+	}
+	ends, _ := p.Cluster.Admin.ListEndOffsets(ctx, p.Cluster.Topics.Repartition)
+	p.ends = [2]kadm.ListedOffsets{p.ends[1], ends}
+	return ctx.Err()
+}
+
+// sent reports whether COUNT's running counts include all sums before the given ends.
+func (p *Pacer) sent(ctx context.Context, ends kadm.ListedOffsets) (bool, error) {
+	offsets, err := offsetmeta.Fetch(ctx, p.Cluster.Admin, p.Cluster.CountGroup())
+	all := true
+	ends.Each(func(end kadm.ListedOffset) {
+		if sent := offsets[end.Topic][end.Partition].Sent; sent != nil && *sent < end.Offset {
+			all = false
+		}
+	})
+	return all, err
 }

@@ -1,28 +1,49 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/likes"
 )
 
-func TestPacer(t *testing.T) {
+// Each round leaves one record for COUNT, which sends one every two seconds, and stands still after the second.
+func TestPacerFollowsCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, start := Pacer{Rest: 0.5, Fixed: time.Second}, time.Now()
-		var began []float64
-		for _, seconds := range []int{3, 1, 60, 3, 1} {
+		topics := likes.DefaultTopics()
+		cl := kafkatest.StartInMemory(t, kfake.SeedTopics(1, topics.Repartition)).Client(kgo.ProducerLinger(0))
+		c := &Cluster{Topics: topics, Group: "g", Admin: kadm.NewClient(cl)}
+		for sent := range 3 {
+			time.AfterFunc(time.Duration(2*sent)*time.Second, func() {
+				var offsets kadm.Offsets
+				offsets.Add(kadm.Offset{Topic: topics.Repartition, At: 9, LeaderEpoch: -1, Metadata: fmt.Sprint("admin= sent=", sent)})
+				if err := c.Admin.CommitAllOffsets(t.Context(), c.CountGroup(), offsets); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		synctest.Wait()
+		p, start := Pacer{Cluster: c}, time.Now()
+		var began []int
+		for range 5 {
 			err := p.Round(t.Context(), func() error {
-				began = append(began, time.Since(start).Seconds())
-				time.Sleep(time.Duration(seconds) * time.Second)
+				began = append(began, int(time.Since(start).Seconds()))
+				kafkatest.Produce(t, cl, &kgo.Record{Topic: topics.Repartition})
 				return nil
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(time.Second / 2) // preparing the next round counts as rest
 		}
-		if want := []float64{0, 4, 5.5, 70.5, 74.5}; !slices.Equal(began, want) {
+		if want := []int{0, 0, 2, 4, 9}; !slices.Equal(began, want) {
 			t.Errorf("the rounds began after %v seconds, want %v", began, want)
 		}
 	})

@@ -106,7 +106,7 @@ func ship(
 		}
 		round, *rows = append(round, load{in, p}), nil
 	}
-	pacer := cluster.Pacer{Rest: 1, Fixed: t.Cluster.CommitInterval}
+	pacer := cluster.Pacer{Cluster: t.Cluster}
 	sendRound := func() error { return send(ctx, t, round, complete) }
 	var done int64
 	err := each(func(row pairs.Row) error {

@@ -147,20 +147,26 @@ func (s *shipment) run(ctx context.Context, plan *Plan, each Each, progress func
 			s.lanes[p].open.Base = plan.base[p]
 		}
 	}
-	pacer := cluster.Pacer{Rest: 0.5} // only the gateways come after COUNT
+	pacer := cluster.Pacer{Cluster: s.c}
 	var done int64
+	round := func(through string) error {
+		if plan.Queued {
+			return s.round(ctx, plan, through)
+		}
+		return pacer.Round(ctx, func() error { return s.round(ctx, plan, through) })
+	}
 	err := each(func(t window.ImportedTotal) error {
 		s.lanes[likes.Partition([]byte(t.ID), len(s.lanes))].add(t)
 		if done++; done%roundTotals != 0 {
 			return nil
 		}
 		defer progress(done)
-		return pacer.Round(ctx, func() error { return s.round(ctx, plan, t.ID) })
+		return round(t.ID)
 	})
 	if err != nil {
 		return err
 	}
-	return pacer.Round(ctx, func() error { return s.round(ctx, plan, window.AllVideos) })
+	return round(window.AllVideos)
 }
 
 // shipment is an import under way.

@@ -32,8 +32,7 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 	}
 	var round []*kgo.Record
 	var done int64
-	// Most of the work comes after VIEWER: COUNT and the gateways must read each video from their disks.
-	pacer := cluster.Pacer{Rest: 2, Fixed: t.Cluster.CommitInterval}
+	pacer := cluster.Pacer{Cluster: t.Cluster}
 	send := func() error { return t.Send(ctx, round) }
 	err := each(func(in pairs.Intent) error {
 		rec := t.Record(int(pairs.Owner(in.Viewer, len(t.Intents.Partitions))), in)
