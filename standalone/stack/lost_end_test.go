@@ -15,7 +15,7 @@ import (
 func TestFolderLosesItsEnd(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	s := small(t, t.TempDir(), tokens...)
+	s := small(t, t.TempDir(), append([]string{"COUNTER_ANONYMOUS=single"}, tokens...)...)
 	kafka, older := filepath.Join(s.DataDir, "kafka"), filepath.Join(t.TempDir(), "kafka")
 	place, stop := start(t, s)
 	likeOften := func(id string, anonymous, viewers int) {

@@ -33,7 +33,7 @@ func TestEveryRouteObeysOrRefuses(t *testing.T) {
 				t.Errorf("%s: %s", op.name, answer)
 			}
 		}
-		says := map[string]string{"count": "5", "video": "dog", "viewer": "bob", "from": "2025-01-01", "unheard_of": "1"}
+		says := map[string]string{"count": "5", "video": "dog", "viewer": "bob", "prefix": "a/", "unheard_of": "1"}
 		for name, value := range says {
 			if !slices.Contains(op.parameters, name) {
 				refused(url+"&"+name+"="+value, body)

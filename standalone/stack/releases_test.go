@@ -111,7 +111,7 @@ func TestPairsOfEveryRelease(t *testing.T) {
 		for name, store := range map[string][]string{"stores": nil, "topics": {"COUNTER_STORE=memory"}} {
 			t.Run(filepath.Base(file)+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				s := small(t, unpack(t, file), append(store, tokens...)...)
+				s := small(t, unpack(t, file), slices.Concat(store, tokens, []string{"COUNTER_ANONYMOUS=single"})...)
 				place, _ := start(t, s)
 				checkPairs(t, s, &place)
 				if !slices.Contains(withoutMerge, strings.TrimSuffix(filepath.Base(file), ".zip")) {

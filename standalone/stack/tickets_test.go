@@ -28,9 +28,14 @@ type operation struct {
 
 func operations(t *testing.T, at stack.Place) (all []operation) {
 	t.Helper()
+	type parameter struct {
+		Name, In string
+		Ref      string `json:"$ref"`
+	}
 	for server, base := range map[string]string{"API": at.API, "gateway": at.Page} {
 		var document struct {
-			Paths map[string]map[string]struct{ Parameters []struct{ Name, In string } }
+			Paths      map[string]map[string]struct{ Parameters []parameter }
+			Components struct{ Parameters map[string]parameter }
 		}
 		_, body := ask(t, "GET", at.Page+"/docs/openapi-"+strings.ToLower(server)+".json")
 		if err := json.Unmarshal([]byte(body), &document); err != nil || len(document.Paths) == 0 {
@@ -41,6 +46,9 @@ func operations(t *testing.T, at stack.Place) (all []operation) {
 				op := operation{method: strings.ToUpper(method), url: base + path}
 				op.name = server + " " + op.method + " " + path
 				for _, p := range described.Parameters {
+					if _, name, shared := strings.Cut(p.Ref, "/parameters/"); shared {
+						p = document.Components.Parameters[name]
+					}
 					if p.In == "query" {
 						op.parameters = append(op.parameters, p.Name)
 					}
