@@ -4,9 +4,11 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
+	mathrand "math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -16,6 +18,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"distributed-counter/internal/http/auth"
 )
 
 // environment returns the environment variables that AWS and the function's
@@ -27,13 +31,34 @@ func environment(cfg config, more ...string) []string {
 }
 
 // event returns the event that API Gateway passes to the function for one like.
-func event() []byte {
+func event() []byte { return eventOf("/videos/{video_id}/likes", "/videos/"+video+"/likes", nil, "{}") }
+
+// tickets are those of the contestants that need them.
+var tickets = auth.Tickets{Secret: rand.Text() + rand.Text()}
+
+// newTicket returns a ticket that the function has not seen yet.
+func newTicket(kind auth.Kind) string {
+	ticket, _ := tickets.Sign(kind, video, time.Now().Add(time.Hour+mathrand.N(1000*time.Hour))) // the secret is long enough
+	return ticket
+}
+
+func eventWithTicket() []byte {
+	query := map[string]string{"ticket": newTicket(auth.LikeAndSee)}
+	return eventOf("/videos/{video_id}/likes", "/videos/"+video+"/likes", query, "{}")
+}
+
+func eventOfHearts() []byte {
+	return eventOf("/likes", "/likes", nil, fmt.Sprintf(`{"likes":[{"video":%q,"count":50,"key":%q,"ticket":%q}]}`,
+		video, rand.Text(), newTicket(auth.HeartsAndSee)))
+}
+
+func eventOf(resource, path string, query map[string]string, body string) []byte {
 	text, err := json.Marshal(map[string]any{
-		"resource": "/videos/{video_id}/likes", "path": "/videos/" + video + "/likes",
+		"resource": resource, "path": path, "queryStringParameters": query,
 		"httpMethod":     "POST",
 		"headers":        map[string]string{"Content-Type": "application/json", "Host": "api.example"},
 		"requestContext": map[string]any{"stage": "dev", "httpMethod": "POST", "requestId": "1"},
-		"body":           "{}", "isBase64Encoded": false,
+		"body":           body, "isBase64Encoded": false,
 	})
 	if err != nil {
 		panic(err) // cannot happen: the event holds only strings, maps and a bool
@@ -63,6 +88,7 @@ func answered(body io.Reader) error {
 type hosted struct {
 	*process
 	server  *http.Server
+	event   func() []byte
 	events  chan []byte
 	answers chan error
 	ended   chan struct{}
@@ -71,12 +97,21 @@ type hosted struct {
 	at time.Time  // when the bootstrap first requested an event
 }
 
-func beginHosted(_ context.Context, cfg config) (contestant, error) {
+func beginHosted(_ context.Context, cfg config) (contestant, error) { return host(cfg, event) }
+
+// withTickets returns the beginning of a function that reads the secret of tickets as from Secrets Manager.
+func withTickets(event func() []byte) func(context.Context, config) (contestant, error) {
+	return func(_ context.Context, cfg config) (contestant, error) {
+		return host(cfg, event, "COUNTER_TICKET_SECRET_ID=tickets")
+	}
+}
+
+func host(cfg config, event func() []byte, env ...string) (contestant, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("listen for requests from the Lambda's executable: %w", err)
 	}
-	h := &hosted{events: make(chan []byte), answers: make(chan error, 1), ended: make(chan struct{})}
+	h := &hosted{event: event, events: make(chan []byte), answers: make(chan error, 1), ended: make(chan struct{})}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /2018-06-01/runtime/invocation/next", h.next)
 	take := func(w http.ResponseWriter, r *http.Request) {
@@ -95,10 +130,14 @@ func beginHosted(_ context.Context, cfg config) (contestant, error) {
 		case <-h.ended:
 		}
 	})
+	mux.HandleFunc("GET /secretsmanager/get", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"SecretString":%q}`, tickets.Secret)
+	})
 	h.server = &http.Server{Handler: mux, ReadHeaderTimeout: likeWait}
 	go func() { _ = h.server.Serve(listener) }() // it returns when the server is closed
-	h.process, err = startProcess(cfg.Dir, environment(cfg, "AWS_LAMBDA_RUNTIME_API="+listener.Addr().String()),
-		cfg.bootstrap)
+	_, port, _ := strings.Cut(listener.Addr().String(), ":")
+	env = append(env, "AWS_LAMBDA_RUNTIME_API=127.0.0.1:"+port, "PARAMETERS_SECRETS_EXTENSION_HTTP_PORT="+port)
+	h.process, err = startProcess(cfg.Dir, environment(cfg, env...), cfg.bootstrap)
 	if err != nil {
 		_ = h.server.Close()
 		return nil, err
@@ -131,7 +170,7 @@ func (h *hosted) asked() time.Time {
 
 func (h *hosted) like(ctx context.Context) error {
 	select {
-	case h.events <- event():
+	case h.events <- h.event():
 	case <-h.gone:
 		return h.why()
 	case <-ctx.Done():

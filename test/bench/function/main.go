@@ -79,6 +79,8 @@ func run(ctx context.Context, cfg config) error {
 	}{
 		{"plain produce", beginProducer},
 		{"Runtime API", beginHosted},
+		{"a new ticket", withTickets(eventWithTicket)},
+		{"50 hearts", withTickets(eventOfHearts)},
 		{"SAM's emulator", beginEmulated},
 		{"API at -url", beginRemote},
 	}

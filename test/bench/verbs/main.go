@@ -34,6 +34,8 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 1_000_000, "number of videos")
 	flag.IntVar(&o.rate, "rate", 10, "visitors' likes a second")
 	flag.StringVar(&o.settings, "settings", "", "further settings, with spaces between them, such as COUNTER_PANE=10s")
+	flag.BoolVar(&o.requests, "requests", false,
+		"switch tickets on, and time hearts, tickets and statistics after the verbs, which should end with backfill")
 	o.Main("bench verbs", o.run)
 }
 
@@ -42,6 +44,7 @@ type options struct {
 	*rig.Rig
 	programs, who, verbs, settings string
 	videos, rate                   int
+	requests                       bool
 }
 
 func (o *options) run(ctx context.Context) error {
@@ -79,6 +82,9 @@ func (o *options) measure(ctx context.Context, who string, chosen []verb) (err e
 		if err := s.measure(ctx, v); err != nil {
 			return fmt.Errorf("%s: %s: %w", who, v.name, err)
 		}
+	}
+	if o.requests {
+		return s.timeRequests(ctx)
 	}
 	return nil
 }

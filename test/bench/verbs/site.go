@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/wait"
 	"distributed-counter/test/bench/internal/rig"
 	"distributed-counter/test/bench/program"
@@ -30,6 +31,7 @@ type site struct {
 	api, gateway string
 	key          string           // a server key
 	processor    *program.Program // or standalone
+	tickets      auth.Tickets     // off without -requests
 	visitors     int              // so far
 }
 
@@ -52,6 +54,10 @@ func (s *site) start(ctx context.Context) error {
 		"COUNTER_API_ADDR="+addrs[0], "COUNTER_GATEWAY_ADDR="+addrs[1], "TMPDIR="+s.Folder,
 		"COUNTER_VIEWERS_SECRET="+rand.Text()+rand.Text(), "KAFKA_GROUP_ID_FOR_WORKER="+rand.Text(),
 		fmt.Sprintf("COUNTER_API_KEYS=bench:%x", sha256.Sum256([]byte(s.key))))
+	if s.requests {
+		s.tickets.Secret = rand.Text() + rand.Text()
+		s.Env = append(s.Env, "COUNTER_TICKET_SECRET="+s.tickets.Secret, "COUNTER_LISTINGS=auto")
+	}
 	names := []string{"processor", "functions", "gateway"}
 	if s.who == "standalone" {
 		names, s.Env = []string{"standalone"}, append(s.Env, "KAFKA_BROKERS=", "COUNTER_KAFKA_ADDR="+addrs[2])

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -88,7 +87,7 @@ func (s *site) watch(ctx context.Context, sent <-chan like) (delays program.Time
 func (s *site) liked(ctx context.Context, videos []string) (liked []string, err error) {
 	const mostIDs = 100
 	for some := range slices.Chunk(videos, mostIDs) {
-		answer, err := program.Get(ctx, s.gateway+"/totals?ids="+strings.Join(some, ","))
+		answer, err := program.Get(ctx, s.gateway+"/totals?"+s.query(some, 0))
 		if err != nil {
 			return nil, fmt.Errorf("read totals: %w", err)
 		}
