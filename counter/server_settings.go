@@ -62,6 +62,10 @@ func serverSettingsCommand(c *console) *cobra.Command {
 				keys.Value = strings.TrimPrefix(keys.Value+","+entry, ",")
 				file.Set(keys)
 			}
+			for _, s := range file.Lacks() {
+				file.Warn(s.Line, s.Name+" was not in the backup, since it may open another system: "+
+					"enter it again, or delete this line")
+			}
 			warnOfUnknownNames(file)
 			err = errors.Join(checkForScripts(file), checkForPrograms(file))
 			for _, warning := range file.Warnings {

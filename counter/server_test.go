@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -53,6 +54,22 @@ func TestServerSettingsKeepAddressesAsTheyAre(t *testing.T) {
 		if checked, messages, _ := checkServerFile(t, serverFile(t)+line); messages != "" || !strings.Contains(checked, line) {
 			t.Errorf("%s: got %s%s", line, messages, checked)
 		}
+	}
+}
+
+// setup.sh and "likes check" print these warnings.
+func TestServerSettingsAskForWhatABackupLacks(t *testing.T) {
+	key := filepath.Join(t.TempDir(), "id_ed25519")
+	restored := "# Not in the backup: LIKES_DATABASE_URL\n# Not in the backup: " + key + "\n" + serverFile(t)
+	_, messages, exit := checkServerFile(t, restored)
+	if exit != exitGood || !strings.Contains(messages, "LIKES_DATABASE_URL") || !strings.Contains(messages, key) {
+		t.Errorf("exit status %d: %s", exit, messages)
+	}
+	if err := os.WriteFile(key, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, messages, _ := checkServerFile(t, restored+"LIKES_DATABASE_URL=postgres://ann:hush@db/site"); messages != "" {
+		t.Errorf("after both are back: %s", messages)
 	}
 }
 

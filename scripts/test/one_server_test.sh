@@ -156,14 +156,15 @@ test_backups_delete_only_what_they_supersede() {
   local RUN=$tmp/run gateway_admin good
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
   mkdir -p "$tmp"/server/{backups,state,etc}
-  echo running >"$tmp/server/etc/accepted.env"
+  printf '%s\n' LIKES_HOST=running PGPASSWORD=hush >"$tmp/server/etc/accepted.env"
   echo edited >"$tmp/server/etc/settings.env"
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
   want "its summary" "$(xargs <"$tmp/server/output")" "*0 pairs*0 other likes*$(echo "$tmp"/server/backups/*.backup.gz)"
   want "the settings' name" "$(basename "$tmp"/server/backups/*.env .env)" "$(basename "$tmp"/server/backups/*.backup.gz .backup.gz)"
-  want "the saved settings" "$(cat "$tmp"/server/backups/*.env)" running
+  want "the saved settings" "$(grep -v '^#' "$tmp"/server/backups/*.env)" 'LIKES_HOST="running"'
+  want "what a restore asks for" "$("$tmp/counter" server settings <"$(echo "$tmp"/server/backups/*.env)" 2>&1)" "*PGPASSWORD was not in*"
   want "after 6 days" "$(back_up 6)" "2 2 2"
   want "after 12 days" "$(back_up 6)" "2 2 2"
   good=$(find "$tmp/server/backups" -name '*.history.gz' | sort | tail -n 1)
@@ -185,7 +186,7 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   local -x LIKES_BACKUP_REMOTE=elsewhere:$store
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
   mkdir -p "$tmp"/server/{backups,state,etc}
-  echo running >"$tmp/server/etc/accepted.env"
+  echo LIKES_HOST=running >"$tmp/server/etc/accepted.env"
   printf '[elsewhere]\ntype = local\n' >"$tmp/server/state/rclone.conf"
   start_empty standalone
   start_empty gateway

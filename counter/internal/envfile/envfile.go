@@ -9,10 +9,14 @@ package envfile
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"distributed-counter/internal/terminal"
 )
 
 // Setting is one NAME=value of a file.
@@ -25,7 +29,11 @@ type Setting struct {
 type File struct {
 	Settings []Setting
 	Warnings []string // each begins with its line
+	// Omitted has the settings and the paths of the files that a backup has left out. A comment stands for each.
+	Omitted []Setting
 }
+
+const omittedComment = "# Not in the backup: "
 
 var (
 	// nothing matches a line that sets nothing, including those that only tell a shell to export.
@@ -48,7 +56,10 @@ func Parse(text string) (*File, error) {
 	p := parser{rest: text, compose: byCompose.MatchString(text)}
 	for p.rest != "" {
 		p.line = lineAt(len(text) - len(p.rest))
-		if p.take(nothing) != nil {
+		if empty := p.take(nothing); empty != nil {
+			if name, is := strings.CutPrefix(empty[2], omittedComment); is {
+				p.Omitted = append(p.Omitted, Setting{Name: strings.TrimSpace(name), Line: p.line})
+			}
 			continue
 		}
 		if err := p.setting(); err != nil {
@@ -107,6 +118,26 @@ func (f *File) Warn(line int, text string) {
 	if text = fmt.Sprintf("line %d: %s", line, text); !slices.Contains(f.Warnings, text) {
 		f.Warnings = append(f.Warnings, text)
 	}
+}
+
+// Lacks returns those of Omitted that the owner has not put back.
+func (f *File) Lacks() []Setting {
+	return slices.DeleteFunc(slices.Clone(f.Omitted), func(s Setting) bool {
+		if strings.HasPrefix(s.Name, "/") {
+			_, err := os.Stat(s.Name)
+			return !errors.Is(err, fs.ErrNotExist)
+		}
+		return f.Get(s.Name).Value != ""
+	})
+}
+
+// FormatOmitted returns the comments that stand for Omitted.
+func (f *File) FormatOmitted() string {
+	var b strings.Builder
+	for _, s := range f.Omitted {
+		fmt.Fprintln(&b, omittedComment+terminal.Visible(s.Name))
+	}
+	return b.String()
 }
 
 // Environ returns the settings in the format of os.Environ, sorted.

@@ -1,5 +1,5 @@
-// Package nightly makes the backup of an installation of deploy/one-server: the likes, the settings, the files beside
-// them, and the history. It then deletes old backups, and copies the others to another machine.
+// Package nightly makes the backup of an installation of deploy/one-server: the likes, the settings, the files that
+// they name, and the history. It then deletes old backups, and copies the others to another machine.
 //
 // An old file is deleted only in favor of a new one that goes on from it, because an emptied fleet or gateway has
 // flawless backups too.

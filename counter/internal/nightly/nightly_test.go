@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"distributed-counter/counter/internal/envfile"
 )
 
 // server has a fleet, a gateway and a remote that the test controls.
@@ -38,7 +40,7 @@ func newServer(t *testing.T) *server {
 		Folder: t.TempDir(), State: t.TempDir(), Settings: t.TempDir(), Days: 10, Remote: "store:likes", Log: &s.log,
 		SaveLikes: s.saveLikes, SaveHistory: s.saveHistory, Rclone: s.rclone,
 	}
-	s.put(s.Settings, acceptedName, "running")
+	s.put(s.Settings, acceptedName, "LIKES_HOST=running")
 	s.put(s.Settings, "settings.env", "edited")
 	return s
 }
@@ -140,7 +142,7 @@ func (s *server) has(what string, files map[string][]byte, want ...string) {
 func TestWhatStays(t *testing.T) {
 	for seed := range uint64(4) {
 		s, random := newServer(t), rand.New(rand.NewPCG(seed, 0))
-		s.put(s.Settings, "videos.txt", "cat")
+		s.put(s.Settings, knownHostsName, "key")
 		type made struct {
 			run, day int
 			history  int64
@@ -247,16 +249,91 @@ func TestOtherFilesStayAndDraftsGo(t *testing.T) {
 	s.has("the remote", s.remote)
 }
 
+// savedSettings returns the newest settings at the remote, and the names of what they lack on a new server.
+func (s *server) savedSettings() (saved *envfile.File, omitted []string) {
+	s.Helper()
+	text := string(s.remote[stemOf(s.runs)+settingsEnding])
+	saved, err := envfile.Parse(text)
+	s.must(err)
+	if strings.Contains(text, "hush") || saved.Warnings != nil {
+		s.Errorf("the saved settings have a credential, or the warnings %q:\n%s", saved.Warnings, text)
+	}
+	for _, o := range saved.Omitted {
+		omitted = append(omitted, strings.TrimPrefix(o.Name, s.Settings))
+	}
+	return saved, omitted
+}
+
+// Each credential of another system has the word hush.
+func TestBackupHasNoCredentialOfAnotherSystem(t *testing.T) {
+	const supabase = "COUNTER_TOKEN_ISSUER=https://a.supabase.co/auth/v1\n"
+	for text, omitted := range map[string]string{
+		"LIKES_DATABASE_URL='postgres://site:hush@127.0.0.1/site'":       "LIKES_DATABASE_URL",
+		"LIKES_DATABASE_URL='postgres://site:1/hush@db/site'":            "LIKES_DATABASE_URL",
+		"LIKES_DATABASE_URL='postgres://db/site?password=hush'":          "LIKES_DATABASE_URL",
+		"LIKES_DATABASE_URL='host=db password=hush'":                     "LIKES_DATABASE_URL",
+		"LIKES_BACKUP_REMOTE=:s3,secret_access_key=hush:bucket":          "LIKES_BACKUP_REMOTE",
+		"LIKES_BACKUP_REMOTE=store,pass=hush:likes":                      "LIKES_BACKUP_REMOTE",
+		"PGPASSWORD=hush\nHTTPS_PROXY=http://a:hush@proxy":               "PGPASSWORD HTTPS_PROXY",
+		"COUNTER_KAFKA_PASSWORD=hush\nOTEL_EXPORTER_OTLP_HEADERS=a=hush": "COUNTER_KAFKA_PASSWORD OTEL_EXPORTER_OTLP_HEADERS",
+		"COUNTER_TOKEN_KEYS=https://id.example/keys?apikey=hush":         "COUNTER_TOKEN_KEYS",
+		supabase + "COUNTER_TOKEN_SECRET=hush":                           "COUNTER_TOKEN_SECRET",
+		"# Not in the backup: PGPASSWORD":                                "PGPASSWORD", // since an earlier restore
+
+		"# LIKES_DATABASE_URL=postgres://site:hush@db/site":                              "",
+		"LIKES_DATABASE_URL=postgres://a:hush@db/site\nLIKES_DATABASE_URL=/srv/likes.db": "",
+		"LIKES_DATABASE_URL=postgres://site@db:5432/site\nLIKES_BACKUP_REMOTE=store:a/b": "",
+		supabase + "COUNTER_TOKEN_SECRET=" + strings.Repeat("a1", 32):                    "",
+		supabase + "COUNTER_TOKEN_KEYS=https://id.example/keys\nCOUNTER_TOKEN_SECRET=a":  "",
+		"COUNTER_VIEWERS_SECRET='a \"b\" $c `d` \\e'\nKAFKA_BROKER_URL=a:1":              "",
+		"LIKES_RUNNER=compose\nCOUNTER_TICKET_SECRET='a \"b\" $c \\n'":                   "",
+	} {
+		s := newServer(t)
+		s.put(s.Settings, acceptedName, text)
+		s.must(s.after(0))
+		want, err := envfile.Parse(text)
+		s.must(err)
+		want.Settings = slices.DeleteFunc(want.Settings, func(s envfile.Setting) bool { return strings.Contains(s.Value, "hush") })
+		if got, names := s.savedSettings(); strings.Join(names, " ") != omitted || got.Format() != want.Format() {
+			t.Errorf("%s\nis saved without %q, as\n%s", text, names, got.Format())
+		}
+	}
+}
+
+func TestBackupHasAllSettingsOfANewServer(t *testing.T) {
+	paths, _ := filepath.Glob("../../testdata/servers/*/settings.env")
+	for _, path := range append(paths, "../../../deploy/one-server/settings.env") {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all, err := envfile.Parse(string(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, left := split(all); left != nil {
+			t.Errorf("a backup of %s lacks %q", path, left)
+		}
+	}
+}
+
 func TestSettingsAndTheOwnersFiles(t *testing.T) {
 	s := newServer(t)
-	for _, name := range []string{"checked.env", "settings.env.new", "overview-key.json", "videos.txt", "keys/site.pem"} {
+	for _, name := range []string{"checked.env", "settings.env.new", "overview-key.json", "videos.txt", "keys/site.json",
+		knownHostsName, "id_ed25519", "compose.override.yml"} {
 		s.put(s.Settings, name, name)
 	}
+	s.put(s.Settings, acceptedName, fmt.Sprintf("LIKES_HOST=running\nCOUNTER_VIDEOS_FILE=%s/link\n"+
+		"COUNTER_TOKEN_KEYS=%[1]s/keys/site.json", s.Settings))
 	s.must(os.Symlink("videos.txt", filepath.Join(s.Settings, "link")))
 	s.must(os.Symlink("missing", filepath.Join(s.Settings, "broken")))
 	s.must(s.after(0))
-	if got := string(s.remote[stemOf(1)+settingsEnding]); got != "running" {
+	saved, omitted := s.savedSettings()
+	if got := saved.Get("LIKES_HOST").Value; got != "running" {
 		t.Errorf("the saved settings are %q, want those that run", got)
+	}
+	if want := []string{"/compose.override.yml", "/id_ed25519", "/videos.txt"}; !slices.Equal(omitted, want) {
+		t.Errorf("the settings say that %q are left out, want %q", omitted, want)
 	}
 	unpacked, err := gzip.NewReader(bytes.NewReader(s.remote[stemOf(1)+filesEnding]))
 	s.must(err)
@@ -271,7 +348,7 @@ func TestSettingsAndTheOwnersFiles(t *testing.T) {
 		s.must(err)
 		got[header.Name] = string(content)
 	}
-	want := map[string]string{"videos.txt": "videos.txt", "keys/site.pem": "keys/site.pem", "link": "videos.txt"}
+	want := map[string]string{knownHostsName: knownHostsName, "keys/site.json": "keys/site.json", "link": "videos.txt"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the archive (-want +got):\n%s", diff)
 	}

@@ -72,7 +72,7 @@ func isIntact(path string) bool {
 
 // RunRclone is a [Job.Rclone] that runs the program.
 func (j *Job) RunRclone(ctx context.Context, names []string, arguments ...string) error {
-	knownHosts := filepath.Join(j.Settings, "known_hosts")
+	knownHosts := filepath.Join(j.Settings, knownHostsName)
 	command := exec.CommandContext(ctx, "rclone", append(arguments, "--quiet", "--files-from-raw", "-")...)
 	command.Env = append(command.Environ(),
 		"RCLONE_CONFIG="+filepath.Join(j.State, "rclone.conf"),

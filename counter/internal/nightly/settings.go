@@ -5,34 +5,52 @@ import (
 	"cmp"
 	"compress/gzip"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"distributed-counter/counter/internal/envfile"
 )
 
-// acceptedName is the file with the settings that the programs run with, as their owner wrote them.
-const acceptedName = "accepted.env"
+const (
+	acceptedName   = "accepted.env" // has the settings that the programs run with, as their owner wrote them
+	knownHostsName = "known_hosts"  // has the public keys of SFTP servers
+)
+
+const savedHeading = "# Settings from a backup. deploy/one-server/settings.env explains them. " +
+	"After a change, run: sudo likes restart\n"
 
 // ofScripts begin the names of the files that the scripts write, and of their drafts.
 var ofScripts = []string{acceptedName, "settings.env", "checked.env", "overview-key.json"}
 
-// saveSettings saves the settings, and any files of the owner beside them, such as a list of videos.
+// saveSettings saves the settings, and the files that they name, such as a list of videos. The saved settings also
+// say what was left out.
 func (j *Job) saveSettings(stem string) error {
 	text, err := os.ReadFile(filepath.Join(j.Settings, acceptedName))
 	if err != nil {
 		return err
 	}
-	err = write(stem+settingsEnding, func(w io.Writer) error {
-		_, err := w.Write(text)
-		return err
-	})
+	all, err := envfile.Parse(string(text))
+	if err != nil {
+		return fmt.Errorf("%s, %w", acceptedName, err)
+	}
+	saved, left := split(all)
+	names, leftFiles, err := j.ownersFiles(saved)
 	if err != nil {
 		return err
 	}
-	names, err := ownersFiles(os.DirFS(j.Settings))
+	for _, name := range slices.Concat(left, leftFiles) {
+		saved.Omitted = append(saved.Omitted, envfile.Setting{Name: name})
+	}
+	saved.Omitted = append(saved.Omitted, all.Lacks()...)
+	err = write(stem+settingsEnding, func(w io.Writer) error {
+		_, err := io.WriteString(w, savedHeading+saved.FormatOmitted()+saved.Format())
+		return err
+	})
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -48,21 +66,29 @@ func (j *Job) saveSettings(stem string) error {
 	})
 }
 
-// ownersFiles returns the files that the owner has put into the folder. It leaves out those that this user cannot
-// open, since no program can use them either.
-func ownersFiles(folder fs.FS) (names []string, err error) {
+// ownersFiles returns the names of the owner's files that go into a backup, and the paths of the others. It ignores
+// those that this user cannot open, since no program can use them either.
+func (j *Job) ownersFiles(saved *envfile.File) (names, left []string, err error) {
+	folder := os.DirFS(j.Settings)
+	wanted := []string{filepath.Join(j.Settings, knownHostsName)}
+	for _, name := range fileSettings {
+		wanted = append(wanted, filepath.Join("/", saved.Get(name).Value)) // the programs run in /
+	}
 	err = fs.WalkDir(folder, ".", func(name string, _ fs.DirEntry, err error) error {
-		switch {
+		switch path := filepath.Join(j.Settings, name); {
 		case errors.Is(err, fs.ErrPermission):
 		case err != nil:
 			return err
 		case slices.ContainsFunc(ofScripts, func(start string) bool { return strings.HasPrefix(name, start) }):
-		case isReadable(folder, name):
+		case !isReadable(folder, name):
+		case slices.Contains(wanted, path):
 			names = append(names, name)
+		default:
+			left = append(left, path)
 		}
 		return nil
 	})
-	return names, err
+	return names, left, err
 }
 
 func isReadable(folder fs.FS, name string) bool {

@@ -148,7 +148,8 @@ echo COUNTER_API_RATE=many >>"$settings" # the backup must not save this edit
 nightly
 healthy
 same "the files of backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 3
-same "the saved settings" "$(cat "$server"/var/backups/likes/*.env)" "$secrets"
+same "the saved settings" "$(on sh -c '/opt/likes/bin/counter server settings <$(ls /var/backups/likes/*.env)')" \
+  "$(on /opt/likes/bin/counter server settings <<<"$secrets")"
 echo "$secrets" >"$settings"
 
 # add_store RCLONE… adds the remote, with a command that runs rclone.
