@@ -4,7 +4,7 @@
 # Needs Linux.
 in_sqlite() {
   on sudo -u site sqlite3 -init /dev/null -cmd '.timeout 9000' /home/site/data/site.db \
-    "ATTACH '/home/site/data/likes.db' AS counts; $1"
+    "ATTACH 'file:/home/site/data/likes.db?mode=ro' AS counts; $1"
 }
 
 use_database() {

@@ -256,14 +256,14 @@ func TestEncodings(t *testing.T) {
 }
 
 // writesAfterReading runs a transaction of the site that reads, sees the program store a like, and then writes.
-func (r *trial) writesAfterReading(file, first string) error {
+func (r *trial) writesAfterReading(file, begin string) error {
 	site := exec.CommandContext(r.Context(), "sqlite3", "-init", os.DevNull, "-bail", "-cmd", ".timeout 30000", file)
 	in, err := site.StdinPipe()
 	r.must(err)
 	out, err := site.StdoutPipe()
 	r.must(err)
 	r.must(site.Start())
-	fmt.Fprintln(in, first+"BEGIN; SELECT count(*) FROM posts, likes_totals;")
+	fmt.Fprintln(in, begin+"SELECT count(*) FROM posts, likes_totals;")
 	_, err = out.Read(make([]byte, 8))
 	r.must(err)
 	r.like()
@@ -289,7 +289,7 @@ func TestFileOfTheSite(t *testing.T) {
 	stop := r.start(r.sink)
 	r.like()
 	r.endsExact()
-	if r.writesAfterReading(file, "") == nil || !r.log.has("sql.md#moving-to-a-file-of-its-own") {
+	if r.writesAfterReading(file, "BEGIN;") == nil || !r.log.has("sql.md#moving-to-a-file-of-its-own") {
 		t.Fatal("want a locked database, and a warning of that")
 	}
 	stop()
@@ -315,9 +315,11 @@ func TestFileOfTheSite(t *testing.T) {
 	r.sink = r.kafka.sink(mustOpen(t, own))
 	r.start(r.sink)
 	r.endsExact()
-	attach := regexp.MustCompile(`ATTACH '.*'(.*;)`).ReplaceAllString(indented(section(t, "Readers of SQLite")), "ATTACH "+quote(own)+"$1")
-	if err := r.writesAfterReading(file, attach); err != nil {
-		t.Errorf("with a file of its own: %v", err)
+	attach := strings.Replace(indented(section(t, "Readers of SQLite")), "/srv/site/likes.db", own, 1)
+	for _, begin := range []string{"BEGIN;", "BEGIN IMMEDIATE;"} { // the second locks every writable file
+		if err := r.writesAfterReading(file, attach+begin); err != nil {
+			t.Errorf("with a file of its own, and %s %v", begin, err)
+		}
 	}
 	if old := mustRun(t, r.sink.db, "SELECT 1 FROM likes WHERE video = 'old';"); len(old) != 1 {
 		t.Error("the move has lost a window that Kafka no longer has")

@@ -25,7 +25,7 @@ func (db *database) openWAL(ctx context.Context, st *status, warned bool) (relea
 		_, err = db.runWithin(ctx, firstLimit, "PRAGMA journal_mode = WAL;\n") // not possible in a transaction
 	case len(others) == len(names):
 		return nil, fmt.Errorf("the file has the table %s of another program, whose transactions would fail with "+
-			`"database is locked": name a new file in DATABASE_URL, and let that program ATTACH it`, others[0])
+			`"database is locked": name a new file in DATABASE_URL, and let that program ATTACH it with mode=ro`, others[0])
 	case !warned:
 		st.log.Warn(`if another program writes to this file, its transactions can fail with "database is locked": `+
 			"see docs/reference/sql.md#moving-to-a-file-of-its-own", "other_table", others[0])
