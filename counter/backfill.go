@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/pairfile"
@@ -29,12 +29,11 @@ type backfillFlags struct {
 	pairfile.DatedOptions
 	backfill.Header
 	changeFlags
-	strict bool
+	strict, cumulative bool
 }
 
 func backfillCommand(c *console) *cobra.Command {
 	var flags backfillFlags
-	var cumulative bool
 	cmd := &cobra.Command{
 		Use:   "backfill FILE [FOLDER | OUT.gz]",
 		Short: "Add dated likes to a gateway's history, without changing any total",
@@ -59,34 +58,44 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 		Example: "  counter backfill --dry-run likes.csv\n  counter backfill likes.csv",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			// Leaving the flag out differs from --cumulative=false: only then may the command ask what the counts mean.
-			if cmd.Flags().Changed("cumulative") {
-				flags.Cumulative = &cumulative
-			}
+			flags.DatedOptions = flags.options(cmd.Flags())
 			if err := c.backfill(cmd.Context(), args, flags); err != nil {
 				return fmt.Errorf("backfill: %w", err)
 			}
 			return nil
 		},
 	}
-	f := cmd.Flags()
+	flags.define(cmd.Flags())
+	defineStrict(cmd, &flags.strict)
+	return cmd
+}
+
+// options returns how the file is read, once the flags are parsed.
+func (flags *backfillFlags) options(f *pflag.FlagSet) pairfile.DatedOptions {
+	o := flags.DatedOptions
+	o.WithoutTotals = flags.IgnoreTotals
+	// Leaving the flag out differs from --cumulative=false: only then may the command ask what the counts mean.
+	if f.Changed("cumulative") {
+		o.Cumulative = new(flags.cumulative)
+	}
+	return o
+}
+
+func (flags *backfillFlags) define(f *pflag.FlagSet) {
 	flags.Flags(f)
 	f.StringVar(&flags.VideoColumn, "video-column", "", "the column of video ids: its name, or its number from 1")
 	f.StringVar(&flags.TimeColumn, "time-column", "", "the column of times")
 	f.StringVar(&flags.ViewerColumn, "viewer-column", "", "the column of viewers, or none")
 	f.StringVar(&flags.CountColumn, "count-column", "", "the column of counts, or none")
-	f.BoolVar(&cumulative, "cumulative", false, "each count is the video's total so far; =false if it has only new likes")
+	f.BoolVar(&flags.cumulative, "cumulative", false, "each count is the video's total so far; =false if it has only new likes")
 	f.StringVar(&flags.TimeZone, "time-zone", "UTC", "the zone of times that name none")
 	f.StringVar(&flags.DateOrder, "date-order", "", "dmy if 01/02/2024 is in February, mdy if it is in January")
 	f.StringVar(&flags.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
-	f.BoolVar(&flags.ExactIDs, "exact-ids", false, "take ids as they stand")
 	f.StringVar(&flags.Before, "before", "", "take only the likes before this time")
 	f.BoolVar(&flags.IgnoreTotals, "ignore-totals", false, "also add likes that the totals lack")
 	f.BoolVar(&flags.Add, "add", false, "the file has other likes than the history has in its period: add them")
-	defineStrict(cmd, &flags.strict)
 	f.BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	f.BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
-	return cmd
 }
 
 // backfilled is the result of "counter backfill". History and Totals are nil unless the gateway has compared the two.
@@ -144,12 +153,6 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 		return err
 	}
 	defer file.Close()
-	if file.Unread != nil && flags.IgnoreTotals { // so nothing can tell the two readings apart
-		name := file.Unread[0].Name
-		return doubt.UnreadCounts.Errorf("the numbers in %s are not read. If they are each row's likes, "+
-			"pass --count-column %s. "+
-			"If each row is one like, pass --count-column none", terminal.Quote(name), terminal.Argument(name))
-	}
 	c.say(strings.Join(file.Notes, "\n"))
 	if file.Likes == 0 {
 		return errors.New("the file has no dated likes to add")

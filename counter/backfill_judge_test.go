@@ -90,7 +90,10 @@ func (o *owner) follow(messages ...string) bool {
 	if len(o.options) > before {
 		return true
 	}
+	accept := slices.IndexFunc(options, func(option string) bool { return strings.HasPrefix(option, "--accept") })
 	switch {
+	case o.table.kind == "single likes" && accept >= 0:
+		o.options = append(o.options, options[accept])
 	case o.table.kind == "single likes" && slices.Contains(options, "--count-column none"):
 		o.options = append(o.options, "--count-column none")
 	case o.table.kind == "daily counts" && slices.Contains(options, "--cumulative=false"):

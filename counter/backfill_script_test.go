@@ -21,7 +21,7 @@ type verdict struct {
 	advice []string // the error, or the result's warnings and what it leaves out
 }
 
-var namedOption = regexp.MustCompile(`--(count|time)-column \w+|--[a-z-]+(=false)?|undo (it|th\w+)|import them|more than the totals`)
+var namedOption = regexp.MustCompile(`--(count|time)-column \w+|--accept [\w:,]+|--[a-z-]+(=false)?|undo (it|th\w+)|import them|more than the totals`)
 
 // named returns the options and remedies that some messages name, in their order.
 func named(messages []string) (options []string) {

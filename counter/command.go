@@ -199,8 +199,12 @@ func plainSwitches(cmd *cobra.Command) {
 	}
 }
 
-// explainFlagError adds the remedy for an argument that was taken for a flag, if the command takes arguments.
+// explainFlagError adds the remedy for a flag that is gone, or for an argument that was taken for a flag.
 func explainFlagError(cmd *cobra.Command, err error) error {
+	if unknown, is := errors.AsType[*pflag.NotExistError](err); is && unknown.GetSpecifiedName() == "every-row" {
+		return fmt.Errorf("%w: name each column or row that you accept, as in --accept other_rows:is_mobile. "+
+			"With --dry-run in its place, the command prints the options that your file needs", err)
+	}
 	if !cmd.HasParent() || cmd.ValidateArgs([]string{"a"}) != nil && cmd.ValidateArgs([]string{"a", "b"}) != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func TestDoubtsHaveCodes(t *testing.T) {
 		s.doubts(exitGood, "import --yes "+writeTable(t, "video,total\ncat,50\n"))
 		more := writeTable(t, "video,total\ncat,3\n")
 		s.doubts(exitUnknown, "import --yes "+more, "imported_before")
-		s.doubts(exitUnknown, "export "+more, "unmarked_file")
+		s.doubts(exitUnknown, "export "+writeTable(t, "video,total\nfox,3\n"), "unmarked_file")
 		if _, out, _ := s.executeApart("import", "--yes", more); out != "" {
 			s.Errorf("without --output json, a doubt prints %s", out)
 		}

@@ -9,8 +9,10 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/parcels"
@@ -27,8 +29,20 @@ type importFlags struct {
 	pairs          pairFlags
 }
 
+func (f *importFlags) define(set *pflag.FlagSet) {
+	f.Flags(set)
+	f.pairs.define(set)
+	set.BoolVar(&f.yes, "yes", false, "do not ask for a confirmation")
+	set.BoolVar(&f.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
+	set.BoolVar(&f.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
+	set.BoolVar(&f.onlyRaise, "only-raise", false, "with --set: keep the totals that are above the file's")
+	set.BoolVar(&f.add, "add", false, "the file has other likes than the fleet: add them")
+	set.BoolVar(&f.bringBack, "bring-back", false, "go on although erased likes may return")
+}
+
 func (f *importFlags) answers() imports.Answers {
-	return imports.Answers{Add: f.add, KeepTotals: f.pairs.keepTotals, EveryRow: f.EveryRow, BringBack: f.bringBack}
+	return imports.Answers{Add: f.add, KeepTotals: f.pairs.keepTotals, BringBack: f.bringBack,
+		FewerLikes: slices.Contains(f.Accept, string(doubt.PairsBeyondTotals))}
 }
 
 func importCommand(c *console) *cobra.Command {
@@ -62,8 +76,8 @@ A file that "counter unlike" has saved also makes up for its unlikes in the hist
 With --set or --pairs, the processors must be running.
 
 The command stops if the file could mean two things, if likes may count twice, or if
-erased ones may return. It then names the option that settles the doubt, which --yes does
-not do. Otherwise it shows its plan, and asks for a confirmation, unless --yes is given.
+erased ones may return. It then names the option that settles that question, which --yes
+does not do. Otherwise it shows its plan, and asks for a confirmation, unless --yes is given.
 
 With --output json, it prints "id", "videos", "sum", and a "result" of imported, queued,
 repeated or planned. --pairs adds "pairs", and "added" for the number of new pairs; its
@@ -103,14 +117,7 @@ docs/reference/import.md has the recipes, and docs/reference/files.md the format
 			})
 		},
 	}
-	flags.Flags(cmd.Flags())
-	flags.pairs.define(cmd.Flags())
-	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
-	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
-	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
-	cmd.Flags().BoolVar(&flags.onlyRaise, "only-raise", false, "with --set: keep the totals that are above the file's")
-	cmd.Flags().BoolVar(&flags.add, "add", false, "the file has other likes than the fleet: add them")
-	cmd.Flags().BoolVar(&flags.bringBack, "bring-back", false, "go on although erased likes may return")
+	flags.define(cmd.Flags())
 	return cmd
 }
 
@@ -129,7 +136,7 @@ func (c *console) importTotals(ctx context.Context, f *cluster.Cluster, path str
 		return err
 	}
 	report := c.everyFewSeconds()
-	flags.Progress = func(rows, _ int64) { report("checked " + thousands(rows) + " rows") }
+	flags.Progress = func(rows int64) { report("checked " + thousands(rows) + " rows") }
 	file, err := totals.Read(ctx, path, c.in, flags.Options)
 	if err != nil {
 		return err

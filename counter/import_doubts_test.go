@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -34,7 +35,7 @@ func TestImportStopsAtRepeatedLikes(t *testing.T) {
 
 		first, corrected := writeFile(s.T, "dog,2\neel,5\n"), writeFile(s.T, "dog,2\neel,6\n")
 		ofDog := "--pairs " + writeFile(s.T, "viewer,video\nann,dog\nbob,dog\n")
-		s.stopped("--keep-totals "+ofDog, "leave out --keep-totals", "--every-row")
+		s.stopped("--keep-totals "+ofDog, "leave out --keep-totals", "--accept pairs_beyond_totals")
 		s.ends(exitGood, "import "+first)
 		s.ends(exitGood, "import --dry-run "+writeFile(s.T, "fox,1\n"))
 		s.stopped(corrected, "--set", "--add")
@@ -71,9 +72,15 @@ func TestKeptTotalsMayBeBelowThePairs(t *testing.T) {
 		s.works("import " + ofDog)
 		s.click(pairs.Unlike, "dog", "ann")
 		s.totalsAre("cat,7 dog,1")
-		s.stopped(ofDog, "--every-row")
-		s.ends(exitGood, "import --every-row "+ofDog)
+		s.stopped(ofDog, "--accept pairs_beyond_totals")
+		s.stopped("--accept other_rows:is_mobile "+ofDog, "--accept pairs_beyond_totals")
+		s.ends(exitGood, "import --accept pairs_beyond_totals "+ofDog)
 		s.totalsAre("cat,7 dog,1")
+
+		ofEel := "--pairs " + writeFile(s.T, "viewer,video\nann,eel\n")
+		s.stopped("--keep-totals "+ofEel, "leave out --keep-totals")
+		s.works("import " + ofEel)
+		s.totalsAre("cat,7 dog,1 eel,1")
 	})
 }
 
@@ -111,13 +118,13 @@ func TestImportStopsAtErasedData(t *testing.T) {
 func TestDoubtfulPairsAreNeitherAddedNorTakenBack(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		file := writeFile(s.T, "viewer,video,deleted_at\nann,dog,\nbob,dog,2000-01-01\n")
-		s.stopped("--pairs "+file, "deleted_at", "--every-row")
+		s.stopped("--pairs "+file, "deleted_at", "--accept other_rows:deleted_at")
 		s.totalsAre("cat,7")
-		s.works("import --every-row --pairs " + file)
+		s.works("import --accept other_rows:deleted_at --pairs " + file)
 		unlike := "unlike --yes --save " + filepath.Join(s.TempDir(), "saved.csv") + " --file " + file
-		s.says(exitUnknown, unlike, "--every-row")
+		s.says(exitUnknown, unlike, "--accept other_rows:deleted_at")
 		s.totalsAre("cat,7 dog,2")
-		s.works(unlike + " --every-row")
+		s.works(unlike + " --accept other_rows:deleted_at")
 		s.totalsAre("cat,7")
 	})
 }
@@ -129,9 +136,12 @@ func TestImportStopsBehindQueuedTotals(t *testing.T) {
 		s.ends(exitGood, "import --yes "+first)
 		s.ends(exitGood, "import --yes "+first)
 		s.stopped(next, "Start the processors first", "--add")
+		other := writeFile(s.T, "fox,3\n")
+		s.stopped(other, "--add")
+		s.ends(exitGood, "import --yes --add "+other)
 		s.start()
 		s.works("import --set " + next)
-		s.totalsAre("cat,7 dog,1000 eel,501")
+		s.totalsAre("cat,7 dog,1000 eel,501 fox,3")
 	})
 }
 
@@ -139,7 +149,7 @@ func TestImportStopsBehindQueuedTotals(t *testing.T) {
 func TestImportStopsAtRowsOfNamesWithoutAHeader(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		const rows = "aa-1,Video,bb-7,User,cc-11\naa-2,Video,bb-7,User,cc-12\naa-3,Video,bb-8,User,cc-11\n"
-		s.stopped("--every-row --pairs "+writeFile(s.T, rows), "add a header")
+		s.stopped("--pairs "+writeFile(s.T, rows), "add a header")
 		s.stopped("--pairs "+writeFile(s.T, strings.ReplaceAll(rows, "\n", ",created\n")), "add a header")
 		s.works("import --pairs --video-column what --viewer-column who " + writeFile(s.T, "row,a,what,b,who\n"+rows))
 		s.totalsAre("bb-7,2 bb-8,1 cat,7")
@@ -154,6 +164,36 @@ func (s *site) exportTo(args ...string) (file string) {
 		s.Fatal(errOut)
 	}
 	return writeFile(s.T, out)
+}
+
+func TestViewersLikesAreNotImportedAsAnonymousOnes(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		file := writeFile(s.T, "id,user_id,video_id,created_at\n1,ann,dog,1999-03-01\n2,bob,dog,1999-03-02\n")
+		s.stopped(file, "--pairs")
+		s.stopped("--total-column none "+file, "--pairs")
+		s.works("import --pairs " + file)
+		s.click(pairs.Like, "dog", "ann")
+		s.totalsAre("cat,7 dog,2")
+	})
+}
+
+func TestExportReplacesOneThatAShellHasWritten(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.click(pairs.Like, "dog", "ann", "bob")
+		totals, liked := s.exportTo(), s.exportTo("--pairs")
+		s.click(pairs.Unlike, "dog", "ann")
+		s.like(1)
+		s.ends(exitGood, "export --wait "+totals)
+		s.ends(exitGood, "export --wait --pairs "+liked)
+		if text, err := os.ReadFile(totals); string(text) != "video,total\ncat,8\ndog,1\n" {
+			s.Errorf("the file has %q, %v", text, err)
+		}
+
+		s.like(2)
+		s.stopped(totals, "add --set") // the file has a manifest
+		s.works("import --set " + totals)
+		s.totalsAre("cat,8 dog,1")
+	})
 }
 
 func TestImportStopsAtTheFleetsOwnTotals(t *testing.T) {

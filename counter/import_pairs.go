@@ -51,6 +51,13 @@ func (p *pairFlags) check(f *pflag.FlagSet) error {
 	return nil
 }
 
+func (f *importFlags) pairOptions() pairfile.Options {
+	return pairfile.Options{
+		Options: f.Options.Options, VideoColumn: f.VideoColumn, ViewerColumn: f.pairs.viewerColumn,
+		TimeColumn: f.pairs.timeColumn, TimeZone: f.pairs.timeZone, DateOrder: f.pairs.dateOrder,
+	}
+}
+
 // withViewers calls do with a fleet that has viewers.
 func (c *console) withViewers(ctx context.Context, do func(*cluster.Cluster, *viewers.Topics) error) error {
 	f, err := c.fleet()
@@ -74,12 +81,9 @@ func (c *console) importPairs(ctx context.Context, f *cluster.Cluster, path stri
 		return err
 	}
 	report := c.everyFewSeconds()
-	file, err := pairfile.Read(ctx, path, c.in, pairfile.Options{
-		Options: flags.Options.Options, ExactIDs: flags.ExactIDs, VideoColumn: flags.VideoColumn,
-		ViewerColumn: flags.pairs.viewerColumn, TimeColumn: flags.pairs.timeColumn, TimeZone: flags.pairs.timeZone,
-		DateOrder: flags.pairs.dateOrder,
-		Progress:  func(rows int64) { report("checked " + thousands(rows) + " rows") },
-	})
+	options := flags.pairOptions()
+	options.Progress = func(rows int64) { report("checked " + thousands(rows) + " rows") }
+	file, err := pairfile.Read(ctx, path, c.in, options)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,6 @@ docs/reference/chores.md has the recipes.`,
 	f.StringVar(&read.VideoColumn, "video-column", "", "the same, for videos")
 	f.StringVar(&read.TimeColumn, "time-column", "", "the same, for times; or none")
 	f.StringVar(&read.DateOrder, "date-order", "", "dmy if 01/02/2024 is in February, mdy if it is in January")
-	f.BoolVar(&read.ExactIDs, "exact-ids", false, "take the file's ids as they stand")
 	read.Flags(f)
 	return cmd
 }
@@ -106,7 +105,7 @@ func (o once) Set(v string) error {
 
 func (u *unlikeFlags) check(f *pflag.FlagSet) error {
 	ofFile := []string{
-		"viewer-column", "video-column", "time-column", "exact-ids", "separator", "backslashes", "every-row",
+		"viewer-column", "video-column", "time-column", "exact-ids", "separator", "backslashes", "accept",
 	}
 	if i := slices.IndexFunc(ofFile, f.Changed); i >= 0 && u.path == "" {
 		return fmt.Errorf("--%s needs --file", ofFile[i])

@@ -45,7 +45,7 @@ func (f *Fleet) Unlike(ctx context.Context, video, listed, save string) error {
 }
 
 // ImportPairsFile adds the pairs of a file, such as one that [Fleet.Unlike] has saved. It refuses what
-// "counter import --pairs" refuses. [Fleet.Force] stands for the options --every-row, --add and --bring-back.
+// "counter import --pairs" refuses. [Fleet.Force] stands for the options --accept, --add and --bring-back.
 func (f *Fleet) ImportPairsFile(ctx context.Context, path string) error {
 	return f.importPairs(ctx, path, false)
 }
@@ -77,7 +77,7 @@ func (f *Fleet) importPairs(ctx context.Context, path string, keepTotals bool) e
 }
 
 func (f *Fleet) readPairs(ctx context.Context, path string) (*pairfile.File, error) {
-	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{EveryRow: f.force})
+	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{Force: f.force})
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}

@@ -53,7 +53,7 @@ func Open(cfg Config) (*Fleet, error) {
 }
 
 // Force returns a Fleet whose Backup, Repair and Adopt go on although likes may be lost, and which counts every row of
-// a file in spite of doubts, as the flags --every-row, --add and --bring-back do. It shares the connections of f, so
+// a file in spite of doubts, as the flags --accept, --add and --bring-back do. It shares the connections of f, so
 // close only one of the two.
 func (f *Fleet) Force() *Fleet { return &Fleet{c: f.c, force: true} }
 

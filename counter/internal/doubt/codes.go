@@ -12,6 +12,7 @@ const (
 	UnlikelyColumn Code = "unlikely_column"
 	OtherRows      Code = "other_rows"
 	UnreadTotals   Code = "unread_totals"
+	UnreadViewers  Code = "unread_viewers"
 	UnreadCounts   Code = "unread_counts"
 	UnreadTimes    Code = "unread_times"
 	SumLabel       Code = "sum_label"

@@ -26,7 +26,7 @@ type EachTotal = func(func(video []byte, n int64) error) error
 type Answers struct {
 	Add        bool // the file's likes are others than those that were imported before
 	KeepTotals bool // the totals include the likes of the file's pairs
-	EveryRow   bool // they do so even where a video has fewer likes than pairs
+	FewerLikes bool // they do so even where a video has fewer likes than pairs
 	BringBack  bool // what was erased or taken back may return
 }
 
@@ -188,9 +188,9 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 		totals = risk{
 			code:    doubt.PairsBeyondTotals,
 			applies: func(a books.Account, n int64) bool { return n > a.Total },
-			what:    "have fewer likes than the file has pairs", answered: answers.EveryRow,
+			what:    "have fewer likes than the file has pairs", answered: answers.FewerLikes,
 			advice: "If the totals lack the file's likes, leave out --keep-totals. " +
-				"If viewers have only taken some back, keep it, and add --every-row",
+				"If viewers have only taken some back, keep it, and add --accept " + string(doubt.PairsBeyondTotals),
 		}
 	}
 	if file.Oldest >= until {

@@ -33,13 +33,25 @@ type Contents struct {
 	// Origins has the names of the file's source, and of those that this source goes on from. It is nil if unknown.
 	Origins     []string
 	Likes, Rows float64
-	// Unmarked is true for a table without a manifest, which a person may have written.
-	Unmarked bool
+	// Sample is nil except for a table without a manifest, which a person may have written, or a shell's redirection.
+	// It has the ids of the first rows, and whether the new file has them too.
+	Sample map[string]bool
 }
 
 // GoesOnFrom reports whether two files have an origin in common.
 func (c Contents) GoesOnFrom(old Contents) bool {
 	return slices.ContainsFunc(old.Origins, func(name string) bool { return slices.Contains(c.Origins, name) })
+}
+
+// mostlyGone reports whether the new file lacks most rows of the sample.
+func (c Contents) mostlyGone() bool {
+	gone := 0
+	for _, kept := range c.Sample {
+		if !kept {
+			gone++
+		}
+	}
+	return 2*gone > len(c.Sample)
 }
 
 // FarAbove reports whether c has more than twice the likes or the rows of another file, and at least ten more.
@@ -98,9 +110,9 @@ func (k Kind) compare(path string, old, now Contents) error {
 	const remedy = "if likes were lost, bring them back from it; otherwise move it away, or add --strict=false"
 	switch {
 	case old.Likes == 0 && old.Rows == 0:
-	case old.Unmarked:
-		return doubt.UnmarkedFile.Errorf("%s has no manifest, so it may be your own table: "+
-			"name another file, move that one away, or add --strict=false", path)
+	case old.mostlyGone():
+		return doubt.UnmarkedFile.Errorf("%s has no manifest, and other rows than the new file, "+
+			"so it may be your own table: name another file, move that one away, or add --strict=false", path)
 	case old.Origins != nil && now.Origins != nil && !now.GoesOnFrom(old):
 		return doubt.ForeignFile.Errorf("%s is from another %s, or from before this one began anew: %s", path,
 			k.Source, remedy)
@@ -157,6 +169,13 @@ func (k Kind) begin(draft *atomicfile.File, options []Option) (*File, error) {
 		set(f)
 	}
 	return f, nil
+}
+
+// Has tells the file that it has a row with these ids, as in [Contents.Sample].
+func (f *File) Has(ids []byte) {
+	if _, sampled := f.old.Sample[string(ids)]; sampled {
+		f.old.Sample[string(ids)] = true
+	}
 }
 
 // WhySpare returns why the file, once it is written, must not replace the older one, or nil if it may.

@@ -9,13 +9,10 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
-	"distributed-counter/internal/format/pairs"
-	"distributed-counter/likes"
 )
 
 // DatedOptions say how to read the file of counter backfill. ViewerColumn and CountColumn may be "none".
@@ -25,6 +22,8 @@ type DatedOptions struct {
 	DecimalMark string // point or comma
 	Before      string // rows at this time or later are left out
 	Cumulative  *bool  // whether each count is the video's total so far; nil if the user has not said
+	// WithoutTotals says that the gateway will not tell two readings apart by the totals, so the reader must ask.
+	WithoutTotals bool
 }
 
 var (
@@ -65,7 +64,6 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 type datedChecker struct {
 	checker
 	dated         *Dated
-	in            *table.Reader
 	viewer, count int            // the indexes of these cells in a row, or -1 if the column is not read
 	decimal       byte           // the mark that --decimal-mark names, or 0
 	sum, highest  int64          // of all counts
@@ -78,7 +76,7 @@ type datedChecker struct {
 // ReadDated is like [Read], for the file of a backfill. Each row has a video and a time, and may have a viewer or a
 // count.
 func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions) (*Dated, error) {
-	c, err := newDatedChecker(o)
+	clock, before, err := o.check()
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +86,10 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		return nil, err
 	}
 	defer in.Close()
-	c.in = in
+	c := &datedChecker{checker: *newChecker(nil, in, clock), viewer: -1, count: -1, decimal: decimalMarks[o.DecimalMark],
+		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
+	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
+	c.withoutTime = "choose another column with --time-column, or delete the row"
 	// In a table with viewers, each row is one like, and a number beside it is most likely the video's total. So counts
 	// are read only if there is no column of viewers, or if an option asks for them.
 	counted := o.CountColumn != "" && o.CountColumn != "none" || c.dated.cumulative
@@ -102,7 +103,7 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		err = errors.New("--cumulative needs a column of totals: name it with --count-column")
 	}
 	if err == nil {
-		err = c.eachRow(ctx, in, c.row)
+		err = c.eachRow(ctx, c.row)
 	}
 	if err == nil {
 		err = c.finish(ctx)
@@ -111,9 +112,12 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		err = c.checkShape(o)
 	}
 	if err == nil {
-		in.Totals = c.count >= 0
+		rows := table.Likes
+		if c.count >= 0 {
+			rows = table.Totals
+		}
 		// A column that seems to rate each like, as score does, may instead have the counts.
-		if c.dated.Notes, err = in.Finish(); err != nil && c.unread != "" {
+		if c.dated.Notes, err = in.Finish(rows); err != nil && c.unread != "" {
 			err = fmt.Errorf("%s.\nBesides, %w", c.unread, err)
 		}
 	}
@@ -121,36 +125,31 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		c.dated.Close()
 		return nil, in.Explain(err)
 	}
-	c.dated.Notes = append(c.dated.Notes, c.file.Notes...)
 	return c.dated, nil
 }
 
-func newDatedChecker(o DatedOptions) (*datedChecker, error) {
-	clock, err := o.Clock()
-	decimal, valid := decimalMarks[o.DecimalMark]
-	switch {
+// check returns what the options say about times, and the time of --before.
+func (o *DatedOptions) check() (clock table.Clock, before int64, err error) {
+	clock, err = o.Clock()
+	switch _, valid := decimalMarks[o.DecimalMark]; {
 	case err != nil:
-		return nil, err
 	case !valid:
-		return nil, fmt.Errorf("--decimal-mark %q: choose point or comma", o.DecimalMark)
+		err = fmt.Errorf("--decimal-mark %q: choose point or comma", o.DecimalMark)
 	case o.TimeColumn == "none":
-		return nil, errors.New("--time-column none: a like without a time belongs to no period")
+		err = errors.New("--time-column none: a like without a time belongs to no period")
 	case cmp.Or(o.ViewerColumn, "none") != "none" && cmp.Or(o.CountColumn, "none") != "none":
-		return nil, errors.New("a viewer likes a video once: leave out --viewer-column or --count-column")
+		err = errors.New("a viewer likes a video once: leave out --viewer-column or --count-column")
+	default:
+		if before, _, err = (table.Cell{Text: []byte(o.Before)}).WithDashes().Time(clock); err != nil {
+			err = fmt.Errorf("--before %q %w", o.Before, err)
+		}
 	}
-	before, _, err := table.Cell{Text: []byte(o.Before)}.WithDashes().Time(clock)
-	if err != nil {
-		return nil, fmt.Errorf("--before %q %w", o.Before, err)
-	}
-	c := &datedChecker{checker: *newChecker(new(File), clock, o.Options), viewer: -1, count: -1, decimal: decimal,
-		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
-	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
-	c.withoutTime = "choose another column with --time-column, or delete the row"
-	return c, nil
+	return clock, before, err
 }
 
-func (c *datedChecker) row(line int64, cells []table.Cell) error {
-	video, err := id(&c.videos, line, cells[0], "video", likes.CheckVideoID)
+func (c *datedChecker) row(cells []table.Cell) error {
+	line := c.in.Line()
+	video, err := c.videos.Read(cells[0])
 	if err != nil {
 		return err
 	}
@@ -161,7 +160,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	var viewer []byte
 	count := int64(1)
 	if c.viewer >= 0 {
-		viewer, err = id(&c.viewers, line, cells[c.viewer], "viewer", checkViewer)
+		viewer, err = c.viewers.Read(cells[c.viewer])
 		if err != nil && cells[c.viewer].Null() {
 			err = fmt.Errorf("%w, or pass --viewer-column none to count every row", err)
 		}
@@ -189,8 +188,6 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	c.dated.wholeHours = c.dated.wholeHours && at%60_000 == 0 && when.In(c.clock.Zone).Minute() == 0
 	return c.dated.add(video, viewer, at, count)
 }
-
-func checkViewer(id []byte) error { return pairs.CheckViewer(string(id)) }
 
 // number returns the count in a cell.
 func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
@@ -227,10 +224,7 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 
 // finish makes the checks that need all rows, sorts the rows, and notes for the user how they were read.
 func (c *datedChecker) finish(ctx context.Context) error {
-	if err := c.finishColumns(); err != nil {
-		return err
-	}
-	f, d := c.file, c.dated
+	d := c.dated
 	d.Local = c.local.Count > 0
 	d.hourly = d.wholeHours && c.count >= 0
 	// Times such as 2024-03-31T00:00+02:00 stand for whole days, but are recognized as days only if they are midnights
@@ -240,26 +234,20 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		return fmt.Errorf("all times are midnights, but not in %v: name the zone of these days, "+
 			"as in --time-zone Europe/Berlin, or write only the dates", c.clock.Zone)
 	}
-	if s := c.timeless; s.Count > 0 {
-		f.notef("Note: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
-	}
-	if s := c.nulls; s.Count > 0 {
-		f.notef("empty or NULL counts, which add nothing: %d, the first on line %d", s.Count, s.Line)
-	}
+	c.in.NoteAny(c.timeless, "Note: rows without a time are left out")
+	c.in.NoteAny(c.nulls, "empty or NULL counts, which add nothing")
 	if c.viewer < 0 && c.count < 0 {
-		f.notef("each row is one like (--count-column names a column of counts)")
+		c.in.Notef("each row is one like (--count-column names a column of counts)")
+		c.in.DoubtUnread(doubt.UnreadTotals, countNames, "If it has each row's likes, pass --count-column NAME")
 	}
-	if c.first != nil {
-		f.notef("first rows: %s", strings.Join(c.first, ", "))
-	}
-	if err := d.sort(func(n int64) error { return c.tick(ctx, n) }); err != nil {
+	if err := d.sort(func(n int64) error { return c.in.Tick(ctx, n) }); err != nil {
 		return err
 	}
 	if d.repeated > 0 {
-		f.notef("rows that repeat a pair, which counts once, at its earliest time: %d", d.repeated)
+		c.in.Notef("rows that repeat a pair, which counts once, at its earliest time: %d", d.repeated)
 	}
 	if d.later > 0 {
-		f.notef("likes that --before leaves out: %d", d.later)
+		c.in.Notef("likes that --before leaves out: %d", d.later)
 	}
 	return c.checkVideoColumn()
 }

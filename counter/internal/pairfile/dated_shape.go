@@ -3,7 +3,6 @@ package pairfile
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -127,19 +126,16 @@ func (c *datedChecker) checkShape(options DatedOptions) error {
 			"pass --time-column %s", o.Name, read, terminal.Argument(o.Name))
 		switch c.asTimes(o, options) {
 		case stop:
-			return doubt.UnreadTimes.Errorf("%s. Otherwise pass --time-column %s", question, c.choice(1))
+			if err := c.in.Ask(doubt.UnreadTimes, o.Name, "%s", question); err != nil {
+				return err
+			}
 		case note:
-			c.file.notef("Note: %s.", question)
+			c.in.Notef("Note: %s.", question)
 		case silent:
 		}
 	}
 	c.noteCounts(options)
 	return nil
-}
-
-// choice returns the value of the option that confirms the column of a cell.
-func (c *datedChecker) choice(cell int) string {
-	return terminal.Argument(cmp.Or(c.in.Name(cell), "NUMBER"))
 }
 
 // checkCountColumn names all unread columns that may have the likes of each row, in one message.
@@ -153,7 +149,7 @@ func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 			continue
 		}
 		worst = max(worst, v)
-		names = append(names, strconv.Quote(o.Name))
+		names = append(names, o.Name)
 		if !o.describesRows() && (o.varies || c.dated.shape.steps == 0) {
 			c.dated.Unread = append(c.dated.Unread, backfill.Column{Name: o.Name, Sum: o.sum})
 		}
@@ -166,15 +162,14 @@ func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 		choice = ofLikes[0]
 	}
 	question := fmt.Sprintf("the numbers in %s are not read. If a column has each row's likes, pass --count-column %s, "+
-		"and also --cumulative if that is the total so far", strings.Join(names, ", "), choice)
+		"and also --cumulative if that is the total so far", table.Quoted(names), choice)
 	switch {
-	case worst == stop && c.count >= 0:
-		return doubt.UnreadCounts.Errorf("%s. Otherwise pass --count-column %s", question, c.choice(c.count))
-	case worst == stop:
-		return doubt.UnreadCounts.Errorf("%s. If each row is one like, pass --count-column none", question)
+	case worst == stop, c.dated.Unread != nil && options.WithoutTotals:
+		c.dated.Unread = nil // an answer leaves the gateway nothing to ask
+		return c.in.Ask(doubt.UnreadCounts, strings.Join(names, ","), "%s", question)
 	case worst == note:
 		c.unread = question
-		c.file.notef("Note: %s.", question)
+		c.in.Notef("Note: %s.", question)
 	}
 	return nil
 }
@@ -182,7 +177,7 @@ func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 // noteCounts says how the counts are read. It asks the gateway to check that against the totals if the rows allow
 // another reading. The rows alone cannot decide: the new likes of a growing site rise as snapshots do.
 func (c *datedChecker) noteCounts(options DatedOptions) {
-	d, s, f := c.dated, c.dated.shape, c.file
+	d, s := c.dated, c.dated.shape
 	d.AddsCounts = options.Cumulative == nil
 	// A total seldom falls, and then loses only a few likes. The new likes of a steady site fall every other day.
 	hardlyFall := s.falls <= max(1, s.steps/3) && backfill.IsSlight(s.fallen, c.sum)
@@ -190,26 +185,28 @@ func (c *datedChecker) noteCounts(options DatedOptions) {
 
 	switch {
 	case d.cumulative:
-		f.notef("each count is a total so far: a video's first one counts in full, and each later one with its rise")
+		c.in.Notef("each count is a total so far: a video's first one counts in full, and each later one with its rise")
 	case d.MayBeCumulative:
-		f.notef("Note: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
+		c.in.Notef("Note: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
 			"If each is the total so far, pass --cumulative.")
 	case d.AddsCounts:
-		f.notef("the counts of a video are added up (--cumulative reads each as the total so far)")
+		c.in.Notef("the counts of a video are added up (--cumulative reads each as the total so far)")
 	}
 	if d.cumulative && s.falls > 0 {
-		f.notef("Note: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
+		c.in.Notef("Note: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
 	}
 	if d.AddsCounts && c.highest > 1 && s.steps == 0 && d.Oldest < d.Newest {
-		f.notef("Note: each video has only one row. If that has its total, all its likes are put at that one time.")
+		c.in.Notef("Note: each video has only one row. If that has its total, all its likes are put at that one time.")
 	}
+	// The answer names all columns that can tell such rows apart, so that a further one is asked about again.
+	columns := cmp.Or(strings.Join(c.in.Unread(), ","), c.in.Name(1))
 	switch {
 	case s.sameTime == 0:
 	case d.cumulative:
-		c.in.Doubt(doubt.RepeatedTime, "rows that repeat a video and a time, and are read as later snapshots: %d. "+
-			"If they are parts of one total, add them up", s.sameTime)
+		c.in.Doubt(doubt.RepeatedTime, columns, "rows that repeat a video and a time, and are read as later "+
+			"snapshots: %d. If they are parts of one total, add them up", s.sameTime)
 	case d.Grain() != "":
-		c.in.Doubt(doubt.RepeatedTime, "rows that repeat a video and a time, and are added up: %d. "+
+		c.in.Doubt(doubt.RepeatedTime, columns, "rows that repeat a video and a time, and are added up: %d. "+
 			"If some are copies, or count other things than likes, leave them out", s.sameTime)
 	}
 }

@@ -36,8 +36,8 @@ var advice = regexp.MustCompile(`--(count|time)-column (?:'([^']*)'|(\w+))`)
 // follow sets the first option that a message names. The column of likes stands for NAME.
 func follow(message, likes string, o *pairfile.DatedOptions) bool {
 	switch m := advice.FindStringSubmatch(message); {
-	case m == nil && strings.Contains(message, "--every-row"):
-		o.EveryRow = true
+	case m == nil && answers(message) != nil:
+		o.Accept = answers(message)
 	case m == nil:
 		return false
 	case m[1] == "time":
@@ -99,7 +99,7 @@ var days = strings.NewReplacer("D1", "2024-03-01", "D2", "2024-03-02", "D3", "20
 // The usual reading of these tables may be right, so the refusal also names the option that confirms it.
 func TestDoubtfulTablesCanBeConfirmed(t *testing.T) {
 	for _, tc := range []struct{ text, want, option string }{
-		{"video,date,rating|cat,D1,5|cat,D2,3", "03-01:1 03-02:1", "--every-row"},
+		{"video,date,rating|cat,D1,5|cat,D2,3", "03-01:1 03-02:1", "--accept"},
 		{"video,time,likes_total|cat,D1 09:15,2|cat,D2 10:30,2", "03-01:1 03-02:1", "--count-column none"},
 		{"video,date,likes_total|cat,D1,2|dog,D1,1|cat,D2,2", "03-01:2 03-02:1", "--count-column none"},
 		{"video,date,likes_total" + strings.Repeat("|cat,D1,500", 11), "03-01:11", "--count-column none"},
@@ -107,7 +107,7 @@ func TestDoubtfulTablesCanBeConfirmed(t *testing.T) {
 		{"video,created_at,count,signup_date|cat,D1 09:15,9,2021-05-02|cat,D2 17:40,4,2019-11-30", "03-01:9 03-02:4", "--time-column created_at"},
 		{"video,created_at,count,signup_date|cat,D1 09:15,9,20210502|cat,D1 17:40,4,20191130", "03-01:13", "--time-column created_at"},
 		{"video,date,total,new_likes|cat,D1,9,2|cat,D2,4,3", "03-01:9 03-02:4", "--count-column total"},
-		{"video,date,metric,count|cat,D1,likes,9|cat,D1,views,40", "03-01:49", "--every-row"},
+		{"video,date,metric,count|cat,D1,likes,9|cat,D1,views,40", "03-01:49", "--accept"},
 		{"video,date,votes|cat,D1,10|cat,D2,10", "03-01:1 03-02:1", "--count-column none"},
 		{"user,video,date,likes|owner,cat,D1,20|owner,dog,D2,7", "03-01:1 03-02:1", "--count-column none"},
 		{"video,report_date,created_at,likes|cat,2024-01-01,2024-06-01 09:15,300|cat,2024-01-02,2024-06-01 09:15,2", "01-01:300 01-02:2", "--time-column report_date"},
@@ -118,12 +118,14 @@ func TestDoubtfulTablesCanBeConfirmed(t *testing.T) {
 		{"date,n2|D1,12|D2,7", "03-01:1 03-02:1", "--video-column"},
 	} {
 		var o pairfile.DatedOptions
-		if got, _, err := perDate(t, days.Replace(tc.text), o, time.UTC); err == nil || !strings.Contains(err.Error(), tc.option) {
+		// A column that is chosen settles the question as well as the answer that the refusal names.
+		got, _, err := perDate(t, days.Replace(tc.text), o, time.UTC)
+		if flag, _, _ := strings.Cut(tc.option, " "); !strings.Contains(fmt.Sprint(err), flag) {
 			t.Errorf("%s gives %s, %v, want a refusal that names %s", tc.text, got, err, tc.option)
 		}
 		switch flag, value, _ := strings.Cut(tc.option, " "); flag {
-		case "--every-row":
-			o.EveryRow = true
+		case "--accept":
+			o.Accept = answers(fmt.Sprint(err))
 		case "--count-column":
 			o.CountColumn = value
 		case "--time-column":

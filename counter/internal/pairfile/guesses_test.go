@@ -1,9 +1,19 @@
 package pairfile_test
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 )
+
+// answers returns the values of --accept that a message names.
+func answers(message string) (all []string) {
+	for _, m := range regexp.MustCompile(`(?m)--accept '?(.*?)'?$`).FindAllStringSubmatch(message, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
 
 func TestWhatDatabasesWrite(t *testing.T) {
 	const (
@@ -22,31 +32,31 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{rails, options{ViewerColumn: "voter_id", VideoColumn: "votable_id"}, "11>7 11>8 12>7", "header: line 1"},
 		{rails, options{ViewerColumn: "5", VideoColumn: "3"}, "11>7 11>8 12>7", "header: line 1"},
 		{"fan,story\nann,cat\n", options{ViewerColumn: "fan", VideoColumn: "story"}, "ann>cat", "header: line 1"},
-		{"fan,story\n17,501\n", options{ViewerColumn: "1", VideoColumn: "2"}, "17>501 fan>story", "--every-row: line 1"},
-		{"user,cat\nann,dog\n", options{ViewerColumn: "1", VideoColumn: "2"}, "ann>dog user>cat", "--every-row: line 1"},
+		{"fan,story\n17,501\n", options{ViewerColumn: "1", VideoColumn: "2"}, "17>501 fan>story", "stops: line 1"},
+		{"user,cat\nann,dog\n", options{ViewerColumn: "1", VideoColumn: "2"}, "ann>dog user>cat", "stops: line 1"},
 		{"user,clip\n17,501\n", options{ViewerColumn: "1", VideoColumn: "2"}, "17>501", "header: line 1"},
 		{"user,video\nann,cat\nuser,video\nbob,cat\n", options{}, "ann>cat bob>cat", "repeated headers: 1, the first on line 3"},
 		{"id,user,video\n1,ann,cat\n2,user,video\n", options{}, "ann>cat user>video", ""},
-		{"id,user,video\na,ann,cat\nb,user,video\n", options{}, "ann>cat user>video", "--every-row: rows that may repeat the header"},
+		{"id,user,video\na,ann,cat\nb,user,video\n", options{}, "ann>cat user>video", "stops: rows that may repeat the header"},
 		{psql, options{}, "auth0|5f7c>dog", ""},
 		{psql, options{TimeColumn: "none"}, "auth0|5f7c>dog", `ignored columns: "created_at"`},
 		{"| viewer     | video |\n| auth0|5f7c | dog   |\n", options{}, "auth0|5f7c>dog", ""},
 		{votes, numbered, "17>501" + at, "header: line 1"},
 		{votes, options{ViewerColumn: "voter_id", VideoColumn: "votable_id"}, "17>501" + at, `ignored columns: "id"`},
-		{"n,what,who\n1,501,17\n", numbered, "17>501 who>what", "--every-row: line 1 looks like a header"},
+		{"n,what,who\n1,501,17\n", numbered, "17>501 who>what", "stops: line 1 looks like a header"},
 		{"1,501,17,2024-01-31 23:59:00\n", numbered, "17>501", "--time-column"},
 		{"viewer,video,when\nann,cat,1706745540\n", options{}, "ann>cat", `"when" is ignored, and holds "1706745540". If these are the times`},
-		{"accountId,videoId,type\n17,501,like\n18,501,dislike\n", options{}, "17>501 18>501", `--every-row: the column "type" is ignored, and holds "like", "dislike"`},
-		{"user,video,x\n17,501,1\n18,501,-1\n", options{}, "17>501 18>501", `--every-row: the column "x"`},
-		{"user,video,dislikes\n17,501,1\n", options{}, "17>501", `--every-row: the column "dislikes"`},
-		{"user,video,vote_flag\n17,501,f\n", options{}, "17>501", `--every-row: the column "vote_flag"`},
-		{"user,video,deleted_at\n17,501,\n18,501,2024-01-31\n", options{}, "17>501 18>501", "--every-row"},
-		{"user,video,deleted\n1,a,0\n1,b,f\n1,c,no\n1,d,n\n1,e,1\n", options{}, "1>a 1>b 1>c 1>d 1>e", "--every-row"},
-		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `--every-row: the column "deletedAt"`},
+		{"accountId,videoId,type\n17,501,like\n18,501,dislike\n", options{}, "17>501 18>501", `stops: the column "type" is ignored, and holds "like", "dislike"`},
+		{"user,video,x\n17,501,1\n18,501,-1\n", options{}, "17>501 18>501", `stops: the column "x"`},
+		{"user,video,dislikes\n17,501,1\n", options{}, "17>501", `stops: the column "dislikes"`},
+		{"user,video,vote_flag\n17,501,f\n", options{}, "17>501", `stops: the column "vote_flag"`},
+		{"user,video,deleted_at\n17,501,\n18,501,2024-01-31\n", options{}, "17>501 18>501", `stops: the column`},
+		{"user,video,deleted\n1,a,0\n1,b,f\n1,c,no\n1,d,n\n1,e,1\n", options{}, "1>a 1>b 1>c 1>d 1>e", `stops: the column`},
+		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `stops: the column "deletedAt"`},
 		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"time":{"$date":"2024-01-31T23:59:00Z"}}`, options{}, "1>2 1>3", "--time-column"},
 		{`{"user":1,"video":2,"time":1706745540}` + "\n" + `{"user":1,"video":3}`, options{}, "1>2" + at + " 1>3", "rows without a time"},
-		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"off":true}`, options{}, "1>2 1>3", `--every-row: the column "off"`},
-		{"user,video,x\n1,a,true\n1,b,TRUE\n1,c,True\n1,d,t\n1,e,f\n", options{}, "1>a 1>b 1>c 1>d 1>e", `--every-row: the column "x"`},
+		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"off":true}`, options{}, "1>2 1>3", `stops: the column "off"`},
+		{"user,video,x\n1,a,true\n1,b,TRUE\n1,c,True\n1,d,t\n1,e,f\n", options{}, "1>a 1>b 1>c 1>d 1>e", `stops: the column "x"`},
 		{",user,video\n0,ann,cat\n1,bob,cat\n", options{}, "ann>cat bob>cat", ""},
 		{"user,post_id,video\nann,7,cat.mp4\n", options{VideoColumn: "post_id"}, "ann>7", ""},
 		{"userId,videoId\nObjectId(" + oid + "),cat\n", options{}, oid + ">cat", "ObjectId()"},
@@ -58,11 +68,12 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{"viewer,video,time\na,b,01/02/2024\n", options{DateOrder: "dmy"}, "a>b@1706745600000", ""},
 		{"viewer,video,time\na,b,02/01/2024\n", options{DateOrder: "mdy"}, "a>b@1706745600000", ""},
 	} {
-		if strings.HasPrefix(tc.note, "--every-row") {
-			if got, _, err := read(t, tc.text, tc.o); err == nil || !strings.Contains(err.Error(), "--every-row") {
-				t.Errorf("%q: got %q, %v, want a refusal that names --every-row", tc.text, got, err)
+		if question, stops := strings.CutPrefix(tc.note, "stops: "); stops {
+			got, _, err := read(t, tc.text, tc.o)
+			if !strings.Contains(fmt.Sprint(err), question) {
+				t.Errorf("%q: got %q, %v, want a refusal with %q", tc.text, got, err, question)
 			}
-			tc.o.EveryRow = true
+			tc.o.Accept, tc.note = answers(fmt.Sprint(err)), "accepted"
 		}
 		if got, notes, err := read(t, tc.text, tc.o); got != tc.want || err != nil || !strings.Contains(notes, tc.note) {
 			t.Errorf("%q: got %q, %v, want %q and the note %q in\n%s", tc.text, got, err, tc.want, tc.note, notes)
@@ -78,7 +89,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		"\"user\",\"video\"\nNA,\"cat\"\n":    "missing value",
 		"viewer,video,time\na,b,01/02/2024\n": "--date-order",
 		"user,post_id,video\nann,7,cat.mp4\n": "--video-column",
-		"user,video\nann,caf\ufffd\n":         "--exact-ids",
+		"user,video\nann,caf\ufffd\n":         "damaged_id",
 		"COPY public.likes (id, user_id, video_id, created_at) FROM stdin;\n1\t17\tcat\t\\N\n": "pg_dump",
 	} {
 		if got, _, err := read(t, text, options{}); err == nil || !strings.Contains(err.Error(), says) {
@@ -142,10 +153,10 @@ func TestColumnThatSaysTheKindOfRow(t *testing.T) {
 		text := "user_id," + tc.name + ",video_id\n5," + tc.first + ",1\n6," + tc.second + ",1\n"
 		var o options
 		got, _, err := read(t, text, o)
-		if o.EveryRow = err != nil && strings.Contains(err.Error(), "--every-row"); o.EveryRow {
+		if o.Accept = answers(fmt.Sprint(err)); o.Accept != nil {
 			got, _, err = read(t, text, o)
 		}
-		if got != "5>1 6>1" || o.EveryRow != tc.stops {
+		if got != "5>1 6>1" || (o.Accept != nil) != tc.stops {
 			t.Errorf("%+v: got %q, %v with %+v", tc, got, err, o)
 		}
 	}

@@ -82,7 +82,7 @@ func TestRefusedFiles(t *testing.T) {
 		{"viewer,video\nann,\n", "line 2: the row has no video"},
 		{"viewer,video\nme,cat\n", "line 2"},
 		{"viewer,video\n" + strings.Repeat("x", 256) + ",cat\n", "line 2"},
-		{"viewer,video\n1.23E+11,cat\n", "--exact-ids"},
+		{"viewer,video\n1.23E+11,cat\n", "mangled_id"},
 		{"viewer,video\nann,cat\nTotal,1\n", "line 3"},
 		{"viewer,video\n" + greedy.String(), `line 20002: viewer "ann"`},
 	} {

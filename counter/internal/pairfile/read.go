@@ -5,10 +5,10 @@ package pairfile
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -24,9 +24,8 @@ import (
 )
 
 const (
-	progressRows = 1 << 14
-	shownRows    = 3
-	clockSkew    = 10 * time.Minute // by which a time may lie in the future
+	shownRows = 3
+	clockSkew = 10 * time.Minute // by which a time may lie in the future
 )
 
 // Options say how to read a file. The zero value reads any file that leaves no doubt.
@@ -36,18 +35,11 @@ type Options struct {
 	TimeColumn                string // the same, or "none"
 	TimeZone                  string // of times that name none; "" is UTC
 	DateOrder                 string // of dates such as 01/02/2024: dmy or mdy
-	ExactIDs                  bool   // take ids as they stand
-
-	// Progress, if set, is told how many rows have been read.
-	Progress func(rows int64)
 }
 
 func (o *Options) columns() []table.Column {
 	columns := []table.Column{
-		{Flag: "--viewer-column", Choice: o.ViewerColumn, Names: [][]string{
-			{"viewer", "viewerid", "vieweruuid", "user", "userid", "useruuid"},
-			{"accountid", "memberid", "profileid", "customerid", "likedby", "username"},
-		}},
+		{Flag: "--viewer-column", Choice: o.ViewerColumn, Names: table.ViewerNames},
 		{Flag: "--video-column", Choice: o.VideoColumn, Doubt: doubtVideo, Names: [][]string{
 			{"video", "videoid", "videouuid"}, append([]string{"slug"}, table.PostKeys...),
 		}},
@@ -112,28 +104,23 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		return nil, err
 	}
 	defer in.Close()
-	f := &File{Saved: in.Also(table.HistoryColumn)}
-	if m := in.Manifest; m != nil {
-		f.Fleet = m.Fleet
-		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
+	f := new(File)
+	if in.Manifest != nil {
+		f.Fleet = in.Manifest.Fleet
 	}
-	if err := newChecker(f, clock, o).read(ctx, in); err != nil {
+	if err := newChecker(f, in, clock).read(ctx); err != nil {
 		f.Close()
 		return nil, in.Explain(err)
 	}
 	return f, nil
 }
 
-func (f *File) notef(format string, args ...any) {
-	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
-}
-
 // A checker adds rows to a File, and judges what only the whole file can tell.
 type checker struct {
 	file        *File
+	in          *table.Reader
 	clock       table.Clock
 	latest      int64
-	progress    func(rows int64)
 	withoutTime string // the remedy for a time that cannot be corrected
 
 	rows            int64
@@ -143,58 +130,49 @@ type checker struct {
 	first           []string
 }
 
-func newChecker(f *File, clock table.Clock, o Options) *checker {
-	return &checker{file: f, clock: clock, latest: time.Now().Add(clockSkew).UnixMilli(), progress: o.Progress,
-		withoutTime: "pass --time-column none", viewers: table.IDs{Exact: o.ExactIDs}, videos: table.IDs{Exact: o.ExactIDs}}
+func newChecker(f *File, in *table.Reader, clock table.Clock) *checker {
+	return &checker{file: f, in: in, clock: clock, latest: time.Now().Add(clockSkew).UnixMilli(),
+		withoutTime: "pass --time-column none",
+		viewers:     table.IDs{In: in, Role: "viewer", Valid: func(id []byte) error { return pairs.CheckViewer(string(id)) }},
+		videos:      table.IDs{In: in, Role: "video", Valid: likes.CheckVideoID}}
 }
 
-// tick reports progress at some values of a counter.
-func (c *checker) tick(ctx context.Context, n int64) error {
-	if n%progressRows != 0 {
-		return nil
-	}
-	if c.progress != nil {
-		c.progress(c.rows)
-	}
-	return ctx.Err()
-}
-
-func (c *checker) read(ctx context.Context, in *table.Reader) error {
-	if err := c.eachRow(ctx, in, c.row); err != nil {
-		return err
-	}
-	if err := c.finish(ctx); err != nil {
-		return err
-	}
-	notes, err := in.Finish()
-	c.file.Notes = append(notes, c.file.Notes...)
-	return err
-}
-
-func (c *checker) eachRow(ctx context.Context, in *table.Reader, see func(line int64, cells []table.Cell) error) error {
-	c.viewers.Exported, c.videos.Exported = in.Manifest != nil, in.Manifest != nil
-	for {
-		cells, err := in.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		if err := see(in.Line(), cells); err != nil {
-			return fmt.Errorf("line %d: %w", in.Line(), err)
-		}
-		if err := c.tick(ctx, c.rows); err != nil {
-			return err
-		}
-	}
-}
-
-func (c *checker) row(line int64, cells []table.Cell) error {
-	viewer, err := id(&c.viewers, line, cells[0], "viewer", checkViewer)
+func (c *checker) read(ctx context.Context) error {
+	history, err := c.in.Extra(table.Column{Flag: table.HistoryColumn, Names: [][]string{{"inhistory"}}})
 	if err != nil {
 		return err
 	}
-	video, err := id(&c.videos, line, cells[1], "video", likes.CheckVideoID)
+	c.file.Saved = history >= 0
+	if err := c.eachRow(ctx, c.row); err != nil {
+		return err
+	}
+	c.in.NoteAny(c.timeless, "rows without a time, which come last in a viewer's list")
+	if err := c.summarize(ctx); err != nil {
+		return err
+	}
+	c.file.Notes, err = c.in.Finish(table.Likes)
+	return err
+}
+
+// eachRow calls see for every row, and then checks the ids.
+func (c *checker) eachRow(ctx context.Context, see func(cells []table.Cell) error) error {
+	err := c.in.Each(ctx, see)
+	if s := c.local; s.Count > 0 {
+		c.in.Notef("times without a zone, read as %v: %v (--time-zone names another)", c.clock.Zone, s)
+	}
+	if c.first != nil {
+		c.in.Notef("first rows: %s", strings.Join(c.first, ", "))
+	}
+	return cmp.Or(err, c.viewers.Finish(), c.videos.Finish())
+}
+
+func (c *checker) row(cells []table.Cell) error {
+	line := c.in.Line()
+	viewer, err := c.viewers.Read(cells[0])
+	if err != nil {
+		return err
+	}
+	video, err := c.videos.Read(cells[1])
 	if err != nil {
 		return err
 	}
@@ -237,22 +215,6 @@ func isYes(cell table.Cell) (bool, error) {
 	return word == "yes", nil
 }
 
-func id(column *table.IDs, line int64, cell table.Cell, what string, valid func([]byte) error) ([]byte, error) {
-	id := column.Of(cell)
-	switch {
-	case id.Marked:
-	case cell.Null():
-		return nil, fmt.Errorf("the row has no %s: delete such rows", what)
-	case table.SumLabel(id.Text):
-		return nil, doubt.SumLabel.Errorf("the row %q looks like a sum of other rows: delete it or, "+
-			"if that is a %s's id, pass --exact-ids", id.Text, what)
-	}
-	if err := valid(id.Text); err != nil {
-		return nil, fmt.Errorf("%.40q: %w", id.Text, err)
-	}
-	return id.Text, column.Check(line, cell, id)
-}
-
 func (c *checker) time(line int64, cell table.Cell) (int64, error) {
 	at, local, err := cell.Time(c.clock)
 	switch {
@@ -269,43 +231,7 @@ func (c *checker) time(line int64, cell table.Cell) (int64, error) {
 	return at, nil
 }
 
-// finishColumns judges the ids and the times.
-func (c *checker) finishColumns() error {
-	f := c.file
-	for _, column := range []*table.IDs{&c.viewers, &c.videos} {
-		notes, err := column.Finish()
-		if err != nil {
-			return err
-		}
-		f.Notes = append(f.Notes, notes...)
-	}
-	if s := c.local; s.Count > 0 {
-		f.notef("times without a zone, read as %v: %d, the first on line %d (--time-zone names another)", c.clock.Zone, s.Count, s.Line)
-	}
-	return nil
-}
-
-func (c *checker) finish(ctx context.Context) error {
-	if err := c.finishColumns(); err != nil {
-		return err
-	}
-	f := c.file
-	if s := c.timeless; s.Count > 0 {
-		f.notef("rows without a time, which come last in a viewer's list: %d, the first on line %d", s.Count, s.Line)
-	}
-	if c.first != nil {
-		f.notef("first rows: %s", strings.Join(c.first, ", "))
-	}
-	if err := c.summarize(ctx); err != nil {
-		return err
-	}
-	return f.EachTotal(func([]byte, int64) error {
-		f.Videos++
-		return c.tick(ctx, f.Videos)
-	})
-}
-
-// summarize counts the pairs, and sets Digest. Systems remember digests, so the hashed text must never change.
+// summarize sets the figures and Digest. Systems remember digests, so the hashed text must never change.
 func (c *checker) summarize(ctx context.Context) error {
 	f, h := c.file, sha256.New()
 	w := bufio.NewWriter(h)
@@ -333,17 +259,20 @@ func (c *checker) summarize(ctx context.Context) error {
 		if err := f.totals.Add(row.Video); err != nil {
 			return err
 		}
-		return c.tick(ctx, f.Pairs)
+		return c.in.Tick(ctx, f.Pairs)
 	})
 	if err != nil {
 		return err
 	}
 	if repeated > 0 {
-		f.notef("rows that repeat a pair, which counts once, at its earliest time: %d, the first on line %d", c.rows-f.Pairs, repeated)
+		c.in.Notef("rows that repeat a pair, which counts once, at its earliest time: %d, the first on line %d", c.rows-f.Pairs, repeated)
 	}
 	_ = w.Flush()
 	h.Sum(f.Digest[:0])
-	return nil
+	return f.EachTotal(func([]byte, int64) error {
+		f.Videos++
+		return c.in.Tick(ctx, f.Videos)
+	})
 }
 
 // each yields every pair with its first line, and its second one or 0.

@@ -20,8 +20,8 @@ var (
 	escapedNull   = regexp.MustCompile(`(?m)(^|[\t;|,])\\N([\t;|,\r]|$)`)
 )
 
-func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
-	w := all.required()
+func (r *Reader) begin(dialects []dialect, all wanted) error {
+	w, o := all.required(), r.options
 	if r.Manifest == nil {
 		r.shape = shapeOf(r.data)
 	}
@@ -47,7 +47,7 @@ func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
 	}
 	rows, fault := r.chooseDialect(dialects, w)
 	r.dialect.strays = true // the first of them may come after the sample
-	r.notef("separator: %v", r.dialect)
+	r.Notef("separator: %v", r.dialect)
 	header, first := all.divide(rows)
 	if header < 0 && first == len(rows) {
 		if fault != nil {
@@ -111,7 +111,7 @@ func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) erro
 		}
 	}
 	if start.line > r.next {
-		r.notef("skipped as a title: the lines above line %d, from %.60q", start.line, trim(r.data[:lineSize(r.data)]))
+		r.Notef("skipped as a title: the lines above line %d, from %.60q", start.line, trim(r.data[:lineSize(r.data)]))
 	}
 	if err := r.describe(w, rows[top:]); err != nil {
 		return fmt.Errorf("line %d: %w", start.line, err)
@@ -143,9 +143,7 @@ func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err 
 	r.Guessed = make([]Head, len(w))
 	for i, c := range w {
 		if c.Choice == "" && c.named(header) == nil {
-			at := r.places[i]
-			hasValue := func(row sampled) bool { return at < len(row.cells) && !row.cells[at].Null() }
-			r.Guessed[i] = heads(header, rows[max(slices.IndexFunc(rows, hasValue), 0):], width)[at]
+			r.Guessed[i] = heads(header, rows, width)[r.places[i]]
 			r.Guessed[i].First.Text = bytes.Clone(r.Guessed[i].First.Text)
 		}
 	}
@@ -155,17 +153,17 @@ func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err 
 // describe notes which columns are read, and which are not. The rows begin with the header, if there is one.
 func (r *Reader) describe(w wanted, rows []sampled) error {
 	if r.header != nil {
-		r.notef("header: line %d", rows[0].line)
+		r.Notef("header: line %d", rows[0].line)
 	} else {
-		r.notef("no header")
+		r.Notef("no header")
 	}
 	data := rows[min(1, len(r.header)):]
 	if len(data) > 0 && w.names(r.header) == 0 && w.standsOut(data) {
-		r.Doubt(doubt.HeaderOrRow, "line %d looks like a header. If it is one, delete it, "+
+		r.Doubt(doubt.HeaderOrRow, r.subject(data[0].cells), "line %d looks like a header. If it is one, delete it, "+
 			"or choose the columns by its names", data[0].line)
 	}
 	for i, c := range w {
-		r.notef("%s: %s", c.Flag, title(r.header, r.places[i]))
+		r.Notef("%s: %s", c.Flag, title(r.header, r.places[i]))
 	}
 	if last := w[len(w)-1]; last.Fits != nil && w.names(r.header) == 0 && w[0].Choice == "" && last.Choice == "" &&
 		last.fitsMost(rows, r.places[0]) {

@@ -31,7 +31,7 @@ func (r *Reader) Extra(c Column) (int, error) {
 	} else {
 		r.others[place] = nil
 	}
-	r.notef("%s: %s", c.Flag, title(header, place))
+	r.Notef("%s: %s", c.Flag, title(header, place))
 	r.places = append(r.places, place)
 	r.cells = append(r.cells, Cell{})
 	return len(r.cells) - 1, nil

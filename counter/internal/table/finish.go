@@ -3,70 +3,100 @@ package table
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"distributed-counter/counter/internal/doubt"
+	"distributed-counter/internal/terminal"
 )
 
-// Doubt records why some rows may not be meant to count, and what to do in that case. [Reader.Finish] reports it.
-func (r *Reader) Doubt(code doubt.Code, format string, args ...any) {
-	r.codes = append(r.codes, code)
-	r.doubts = append(r.doubts, fmt.Sprintf(format, args...))
+// Notef adds a line to what [Reader.Finish] says about how the file was read.
+func (r *Reader) Notef(format string, args ...any) {
+	r.notes = append(r.notes, fmt.Sprintf(format, args...))
 }
 
-// Finish returns how the file was read, after its last row. It fails if there are doubts, unless [Options.EveryRow] is
-// set. The error has all of them, because that one option settles them all.
-func (r *Reader) Finish() (notes []string, err error) {
+// NoteAny notes how many rows of a kind there are, unless there is none.
+func (r *Reader) NoteAny(s Sighting, kind string) {
+	if s.Count > 0 {
+		r.Notef("%s: %v", kind, s)
+	}
+}
+
+// Ask returns the error of a safety check that has found something, or nil if the options accept that. The subject is
+// the column or the row in question, so that the answer settles no question about another one.
+func (r *Reader) Ask(code doubt.Code, subject, format string, args ...any) error {
+	if r.accepts(code, subject) {
+		return nil
+	}
+	return code.Errorf("%s. Otherwise pass --accept %s", fmt.Sprintf(format, args...),
+		terminal.Argument(string(code)+":"+subject))
+}
+
+func (r *Reader) accepts(code doubt.Code, subject string) bool {
+	answer := string(code) + ":" + subject
+	accepted := slices.Contains(r.options.Accept, answer)
+	if accepted && !slices.Contains(r.used, answer) {
+		r.used = append(r.used, answer)
+		r.Notef("accepted: %q", answer)
+	}
+	return accepted
+}
+
+// Doubt is like [Reader.Ask], but leaves the error to [Reader.Finish], which reports all of them at once.
+func (r *Reader) Doubt(code doubt.Code, subject, format string, args ...any) {
+	if r.options.Force {
+		r.Notef("accepted: "+format, args...)
+		return
+	}
+	r.doubts = errors.Join(r.doubts, r.Ask(code, subject, format, args...))
+}
+
+// DoubtUnread calls [Reader.Doubt] for each unread column that has one of the names, as in [Column.Names].
+func (r *Reader) DoubtUnread(code doubt.Code, names [][]string, remedy string) {
+	for _, c := range r.ignored {
+		if c.filled > 0 && slices.Contains(slices.Concat(names...), normal(c.name)) {
+			r.Doubt(code, c.name, "the column %.40q is not read. %s", c.name,
+				strings.ReplaceAll(remedy, "NAME", terminal.Argument(c.name)))
+		}
+	}
+}
+
+// Unread returns the names of the columns that are not read.
+func (r *Reader) Unread() (names []string) {
+	for _, c := range r.ignored {
+		names = append(names, c.name)
+	}
+	return names
+}
+
+// Finish returns how the file was read, after its last row. It fails if a safety check has no answer.
+func (r *Reader) Finish(rows Rows) (notes []string, err error) {
 	if r.headless {
 		return nil, doubt.HeaderOrRow.Errorf("line %d looks like a header, but the next row has the same words in "+
 			"the columns that are read. "+
 			"If it is a row too, add a header above it, with other names than those words, and choose the columns by name", r.top)
 	}
-	r.finishColumns()
-	if s := r.skipped; s.Count > 0 {
-		r.notef("skipped as empty rows, rules or comments: %d, the first on line %d", s.Count, s.Line)
+	r.checkIgnored(rows)
+	r.NoteAny(r.skipped, "skipped as empty rows, rules or comments")
+	r.NoteAny(r.repeats, "skipped as repeated headers")
+	if r.alike.Count > 0 {
+		r.Doubt(doubt.RepeatedHeader, r.subject(r.header), "rows that may repeat the header: %v. If they do, delete them",
+			r.alike)
 	}
-	if s := r.repeats; s.Count > 0 {
-		r.notef("skipped as repeated headers: %d, the first on line %d", s.Count, s.Line)
+	if r.long.Count > 0 {
+		r.Doubt(doubt.ExtraCells, fmt.Sprint(r.width+1), "rows with empty cells beyond the last column: %v. "+
+			"If a cell there holds the separator, put quotes around it", r.long)
 	}
-	if s := r.alike; s.Count > 0 {
-		r.Doubt(doubt.RepeatedHeader, "rows that may repeat the header: %d, the first on line %d. If they do, "+
-			"delete them", s.Count, s.Line)
-	}
-	if s := r.long; s.Count > 0 {
-		r.Doubt(doubt.ExtraCells, "rows with more cells than the first, where the extra cells are empty: %d, "+
-			"the first on line %d. "+
-			"If a cell there holds the separator, put quotes around it", s.Count, s.Line)
-	}
-	if r.doubts != nil && !r.everyRow {
-		return nil, doubt.Mark(errors.New(strings.Join(r.doubts, ".\n")+
-			".\nIf the rows are right as they stand, pass --every-row"), r.codes...)
-	}
-	for _, text := range r.doubts {
-		r.notef("settled by --every-row: %s", text)
-	}
-	return r.notes, nil
+	return r.notes, r.doubts
 }
 
-// finishColumns judges the columns that were not read.
-func (r *Reader) finishColumns() {
-	const others = "%s. If it marks dislikes, other actions, deleted rows or likes of other things than videos, " +
-		"leave those rows out of the file"
-	var names []string
-	for _, c := range r.ignored {
-		names = append(names, fmt.Sprintf("%.40q", c.name))
-	}
-	if names != nil {
-		r.notef("ignored columns: %s", strings.Join(names, ", "))
-	}
-	for _, c := range r.ignored {
-		switch marks := c.marksOtherRows(r.rows, r.Totals); {
-		case marks && r.Totals: // it usually describes the video, whose total is right all the same
-			r.notef("Note: "+others+".", c.describe())
-		case marks:
-			r.Doubt(doubt.OtherRows, others, c.describe())
-		case r.timeFlag != "" && c.holdsTimes():
-			r.notef("Note: %s. If these are the times of the likes, choose it with %s.", c.describe(), r.timeFlag)
+// subject names a row by the cells that are read, since its line may have another row in the next file.
+func (r *Reader) subject(row []Cell) string {
+	var texts []string
+	for _, place := range r.places {
+		if place < len(row) {
+			texts = append(texts, string(trim(row[place].Text)))
 		}
 	}
+	return strings.Join(texts, ",")
 }

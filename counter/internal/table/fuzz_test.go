@@ -80,11 +80,9 @@ func FuzzRoundTrip(f *testing.F) {
 		const year10000 = 253_402_300_800_000
 		total, ms = total%(table.MaxNumber+1), max(ms%year10000, 0)
 		isID := func(c table.Cell, want string) bool {
-			var ids table.IDs
-			id := ids.Of(c)
-			err := ids.Check(1, c, id)
-			_, doubt := ids.Finish()
-			return string(id.Text) == want && !c.Null() && err == nil && doubt == nil && (id.Marked || !table.SumLabel(id.Text))
+			ids := table.IDs{In: new(table.Reader), Valid: likes.CheckVideoID}
+			id, err := ids.Read(c)
+			return string(id) == want && !c.Null() && err == nil && ids.Finish() == nil
 		}
 		for _, format := range []string{"csv", "jsonl"} {
 			roundTrip(t, format, totals, func(w *table.Writer) { w.ID([]byte(video)); w.Number(total) }, func(cells []table.Cell) bool {

@@ -12,7 +12,7 @@ import (
 const (
 	// Ids pass for cut off once they have this many suspicious zeros, and no long id has kept its digits.
 	lostDigits = 3
-	asText     = "export the column as text or, if the ids are right, pass --exact-ids"
+	asText     = "If so, export the column as text"
 )
 
 // A Sighting remembers the first cell of some kind, and counts them.
@@ -28,53 +28,65 @@ func (s *Sighting) See(line int64, text []byte) {
 	}
 }
 
+func (s Sighting) String() string { return fmt.Sprintf("%d, the first on line %d", s.Count, s.Line) }
+
 // IDs reads a column of ids, and notices what a spreadsheet has done to them.
 type IDs struct {
-	Exact    bool // take ids as they stand
-	Exported bool // a manifest vouches for the file
+	In    *Reader
+	Role  string // video or viewer
+	Valid func([]byte) error
 
 	changed, zeros Sighting
 	lost           int  // digits in zeros
 	intact         bool // some long number has all its digits
 }
 
-// Of returns the id in a cell.
+// Of returns the id in a cell, unchecked.
 func (c *IDs) Of(cell Cell) ID {
-	if c.Exact {
+	if c.In.options.ExactIDs {
 		return ID{Text: cell.Text, Marked: len(cell.Text) > 0 && (!cell.JSON() || !cell.Null())}
 	}
-	return cell.ID()
+	id := cell.ID()
+	id.Marked = id.Marked || SumLabel(id.Text) && c.In.accepts(doubt.SumLabel, string(id.Text))
+	return id
 }
 
-// Check returns an error if the id of a cell looks mangled.
-func (c *IDs) Check(line int64, cell Cell, id ID) error {
+// Read returns the id in a cell of the current row, or an error if it is none or looks mangled.
+func (c *IDs) Read(cell Cell) ([]byte, error) {
+	id := c.Of(cell)
 	if id.Changed {
-		c.changed.See(line, cell.Text)
+		c.changed.See(c.In.line, cell.Text)
+	}
+	if !id.Marked && cell.Null() {
+		return nil, fmt.Errorf("the row has no %s: delete such rows", c.Role)
+	}
+	if err := c.Valid(id.Text); err != nil {
+		return nil, fmt.Errorf("%.40q: %w", id.Text, err)
 	}
 	if id.Marked {
-		return nil
+		return id.Text, nil
 	}
-	if cell.Kind == bare && missing(id.Text) {
-		return doubt.NullID.Errorf("the id %q looks like a missing value: delete such rows or, if it is an id, "+
-			"put it in quotes", id.Text)
-	}
-	if cell.Kind == bare && inApostrophes(id.Text) {
-		return doubt.QuotedID.Errorf("the id %q stands in single quotes: remove them or, "+
-			"if they are part of the id, pass --exact-ids", id.Text)
-	}
-	if isDamaged(id.Text) && !c.Exported {
-		return doubt.DamagedID.Errorf("the id %q has U+FFFD, which stands for a damaged character: correct it or, "+
-			"if the id is right, pass --exact-ids", id.Text)
-	}
-	if what := Mangled(id.Text); what != "" {
-		return doubt.MangledID.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what,
-			asText)
-	}
-	if n := LostDigits(id.Text); n > 0 {
+	return id.Text, c.check(id.Text, cell.Kind == bare)
+}
+
+func (c *IDs) check(id []byte, isBare bool) error {
+	if n := LostDigits(id); n > 0 {
 		c.lost += n
-		c.zeros.See(line, id.Text)
+		c.zeros.See(c.In.line, id)
 	} else if n < 0 {
 		c.intact = true
+	}
+	switch ask, mangled := c.In.Ask, Mangled(id); {
+	case SumLabel(id):
+		return ask(doubt.SumLabel, string(id), "the row %q looks like a sum of other rows. If it is one, delete it", id)
+	case isBare && missing(id):
+		return ask(doubt.NullID, string(id), "the id %q looks like a missing value. If it is one, delete such rows", id)
+	case isBare && inApostrophes(id):
+		return ask(doubt.QuotedID, c.Role, "the id %q stands in single quotes. If they are no part of it, remove them", id)
+	case isDamaged(id) && c.In.Manifest == nil:
+		return ask(doubt.DamagedID, c.Role, "the id %q has U+FFFD. If that stands for a damaged character, correct it", id)
+	case mangled != "":
+		return ask(doubt.MangledID, c.Role, "the id %q looks like %s that a spreadsheet made of it. "+asText, id, mangled)
 	}
 	return nil
 }
@@ -83,24 +95,29 @@ func isDamaged(id []byte) bool { return bytes.Contains(id, []byte(string(utf8.Ru
 
 func inApostrophes(id []byte) bool { return len(id) > 2 && id[0] == '\'' && id[len(id)-1] == '\'' }
 
-// Finish judges the column after its last row, and returns notes for people.
-func (c *IDs) Finish() (notes []string, err error) {
-	if c.lost >= lostDigits && !c.intact {
-		return nil, doubt.MangledID.Errorf("line %d: the id %q, like every long number here, "+
-			"has only zeros after 15 digits, as if a spreadsheet had rounded it: %s",
-			c.zeros.Line, c.zeros.Text, asText)
-	}
+// Finish checks the column after its last row.
+func (c *IDs) Finish() error {
 	if s := c.changed; s.Count > 0 {
-		notes = append(notes, fmt.Sprintf("ids without their padding, their ObjectId() or their protection for spreadsheets: %d, the first on line %d: %q (--exact-ids keeps them)",
-			s.Count, s.Line, s.Text))
+		c.In.Notef("ids without their padding, their ObjectId() or their protection for spreadsheets: "+
+			"%v: %q (--exact-ids keeps them)", s, s.Text)
 	}
-	return notes, nil
+	if c.lost < lostDigits || c.intact {
+		return nil
+	}
+	return c.In.Ask(doubt.MangledID, c.Role, "line %d: the id %q, like every long number here, has only zeros after "+
+		"15 digits, as if a spreadsheet had rounded it. "+asText, c.zeros.Line, c.zeros.Text)
 }
 
 // NoVideos returns the error for a column that was left over for the videos, but seems to hold times or counts.
 func NoVideos(guessed Head) error {
 	return doubt.UnlikelyColumn.Errorf("values such as %.40q would be read as videos, but look like times or counts. "+
 		"If the table has no column of videos, add one. If they are ids, name their column with --video-column", guessed.First.Text)
+}
+
+// ViewerNames are the usual names of a column of viewers, as in [Column.Names].
+var ViewerNames = [][]string{
+	{"viewer", "viewerid", "vieweruuid", "user", "userid", "useruuid"},
+	{"accountid", "memberid", "profileid", "customerid", "likedby", "username"},
 }
 
 // PostKeys are the names under which other tables refer to what is liked, in the form of [Column.Names].

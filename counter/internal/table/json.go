@@ -35,11 +35,11 @@ func (r *Reader) beginJSON(w wanted) error {
 	if err != nil {
 		return fmt.Errorf("line %d: %w", 1+lines(r.data[:len(r.data)-len(rest)]), err)
 	}
-	r.notef("JSON Lines")
+	r.Notef("JSON Lines")
 	r.names = names
 	for i, place := range r.places {
 		r.members = append(r.members, string(names[place].Text))
-		r.notef("%s: %.40q", w[i].Flag, r.members[i])
+		r.Notef("%s: %.40q", w[i].Flag, r.members[i])
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ type Layout struct {
 	Name    string // as in [outfile.Kind]
 	Columns []string
 	Totals  bool        // the last column has each row's likes
-	Usual   bool        // people's own tables have these columns too, so only a manifest marks a file
+	Usual   bool        // people's own tables have these columns too, so a file without a manifest may be one
 	Mode    fs.FileMode // of a new file
 }
 
@@ -33,7 +33,11 @@ func (l Layout) kind() outfile.Kind {
 func (l Layout) measure(path string, r io.Reader) (c outfile.Contents, ours bool) {
 	lines := bufio.NewScanner(text.NewReader(r))
 	lines.Scan()
+	sample := map[string]bool{}
 	add := func() {
+		if len(sample) < sampleRows {
+			sample[string(rowIDs(lines.Bytes()))] = false
+		}
 		likes := 1.0
 		if row := bytes.TrimSuffix(lines.Bytes(), []byte("}")); l.Totals {
 			likes, _ = strconv.ParseFloat(string(row[bytes.LastIndexAny(row, ",:")+1:]), 64)
@@ -57,11 +61,14 @@ func (l Layout) measure(path string, r io.Reader) (c outfile.Contents, ours bool
 	var m Manifest
 	if data, err := os.ReadFile(ManifestPath(path)); err == nil && json.Unmarshal(data, &m) == nil {
 		c.Origins = parcels.Origins(m.Fleet)
-	} else {
-		c.Unmarked = l.Usual
+	} else if l.Usual {
+		c.Sample = sample
 	}
 	return c, true
 }
+
+// rowIDs returns a row without its last column, which has the total or the time.
+func rowIDs(row []byte) []byte { return row[:max(bytes.LastIndexByte(row, ','), 0)] }
 
 // manifests have no likes, so none is better than another.
 var manifests = outfile.Kind{Name: "a manifest", Measure: func(_ string, r io.Reader) (outfile.Contents, bool) {

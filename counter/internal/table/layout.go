@@ -29,7 +29,7 @@ type Column struct {
 	Doubt func(found Head, all []Head) string
 }
 
-// A Head is the top of a column: its name, if it has one, and its first value.
+// A Head is the top of a column: its name, if it has one, and its first value that is not null.
 type Head struct {
 	Name    string
 	First   Cell
@@ -54,9 +54,6 @@ func heads(header []Cell, rows []sampled, width int) []Head {
 		if i < len(header) {
 			all[i].Name = string(trim(header[i].Text))
 		}
-		if len(rows) > 0 && i < len(rows[0].cells) {
-			all[i].First = rows[0].cells[i]
-		}
 		all[i].sample(rows, i)
 	}
 	return all
@@ -76,6 +73,9 @@ func (h *Head) sample(rows []sampled, place int) {
 	for _, r := range rows {
 		if place < len(r.cells) {
 			c := r.cells[place]
+			if h.First.Null() {
+				h.First = c
+			}
 			t.see(c)
 			h.Numbers = h.Numbers || !c.Null() && c.Numeric()
 			text := trim(c.Text)
@@ -303,10 +303,14 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 	return places, nil
 }
 
+// OrLikes is the advice for a table that is read as totals, but may have a row for each like. It names --pairs first,
+// because a viewer whose like is imported as an anonymous one can like again.
+const OrLikes = "If each row is one like, pass --pairs if the row names its viewer, and otherwise --total-column none"
+
 // orNone returns the end of a message that offers to do without the last column, or "".
 func (w wanted) orNone() string {
 	if last := w[len(w)-1]; last.MayBeNone && last.Choice == "" {
-		return ", or pass " + last.Flag + " none if each row is one like"
+		return ". " + OrLikes
 	}
 	return ""
 }

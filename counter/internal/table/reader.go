@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -17,22 +18,30 @@ import (
 )
 
 const (
-	maxRow     = 1 << 20 // bytes; also how much of a file decides its dialect
-	sampleRows = 200
+	maxRow       = 1 << 20 // bytes; also how much of a file decides its dialect
+	sampleRows   = 200
+	progressRows = 1 << 14 // between reports of progress
 )
 
 // Options settle what a file leaves open. The zero value settles nothing.
 type Options struct {
 	Separator   string // comma, semicolon, tab or bar
 	Backslashes string // escape or text
-	EveryRow    bool   // settles the doubts of [Reader.Doubt]
+	ExactIDs    bool   // take ids as they stand
+	// Accept has the answers to [Reader.Ask], each as CODE:SUBJECT.
+	Accept []string
+	Force  bool // accept all of [Reader.Doubt], for a caller that has no command line
+	// Progress, if set, is told how many rows have been read.
+	Progress func(rows int64)
 }
 
 // Flags defines the options as flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Separator, "separator", "", "what separates cells, if the file leaves doubt: comma, semicolon, tab or bar")
 	f.StringVar(&o.Backslashes, "backslashes", "", "what a backslash is, if the file leaves doubt: escape or text")
-	f.BoolVar(&o.EveryRow, "every-row", false, "count the rows that the command has stopped to ask about")
+	f.BoolVar(&o.ExactIDs, "exact-ids", false, "take ids as they stand, even if they look padded, escaped or mangled")
+	f.StringArrayVar(&o.Accept, "accept", nil,
+		"a column or row that a safety check has stopped at, as `CHECK:NAME` from its message; may be repeated")
 }
 
 // The comma is last because it loses ties: it also occurs inside numbers and titles.
@@ -65,11 +74,11 @@ func (o Options) dialects() (all []dialect, err error) {
 // A Reader returns the wanted cells of each row. It must be closed.
 type Reader struct {
 	Manifest *Manifest // the one beside the file, or nil
-	Totals   bool      // set by the caller if each row is a total, and not one like
 	// Guessed has an element for each column of [Open] that is read. It is zero unless neither an option nor a usual
 	// name has chosen that column, which was only the last one left.
 	Guessed []Head
 
+	options    Options
 	source     *source
 	in         *bufio.Reader
 	data       []byte // the part of in's buffer that is not read yet
@@ -94,9 +103,8 @@ type Reader struct {
 	shape    *shape // what the file is if it turns out to be no table, or nil
 	optional int    // the index of the cell that may be missing, or 0
 	notes    []string
-	doubts   []string
-	codes    []doubt.Code // of the doubts
-	everyRow bool
+	doubts   error    // of [Reader.Doubt]
+	used     []string // the answers that were needed
 	long     Sighting // rows with empty cells beyond the last column
 	skipped  Sighting // rows without data
 	repeats  Sighting // of the header
@@ -113,9 +121,12 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{next: 1, everyRow: o.EveryRow, byName: make(map[string]*ignored)}
+	r := &Reader{next: 1, options: o, byName: make(map[string]*ignored)}
 	if r.Manifest, err = checkManifest(path); err != nil {
 		return nil, err
+	}
+	if m := r.Manifest; m != nil {
+		r.Notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
 	if r.source, err = openSource(ctx, path, stdin); err != nil {
 		return nil, err
@@ -123,10 +134,10 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	r.in = bufio.NewReaderSize(r.source, maxRow)
 	if err = r.fill(); err == nil {
 		unread := *r
-		err = r.begin(dialects, o, columns)
+		err = r.begin(dialects, columns)
 		if last := len(columns) - 1; err != nil && columns[last].MayBeNone && columns[last].Choice == "none" {
 			*r = unread
-			err = r.begin(dialects, o, columns[:last])
+			err = r.begin(dialects, columns[:last])
 		}
 	}
 	if err != nil {
@@ -145,16 +156,6 @@ func (r *Reader) Explain(err error) error {
 	return r.shape.refusal(err.Error())
 }
 
-// Also makes [Reader.Next] return one more cell, the last, if the header has an unread column of this name, in any
-// spelling. It reports whether that is so.
-func (r *Reader) Also(name string) bool {
-	i := slices.IndexFunc(r.others, func(other []byte) bool { return normal(string(other)) == normal(name) })
-	if i >= 0 {
-		r.places, r.cells, r.others[i] = append(r.places, i), append(r.cells, Cell{}), nil
-	}
-	return i >= 0
-}
-
 // Skip counts the current row as one without data.
 func (r *Reader) Skip() { r.skipped.See(r.line, nil) }
 
@@ -163,9 +164,6 @@ func (r *Reader) Close() { r.source.release() }
 
 // Line returns the line on which the current row begins. The first line is 1.
 func (r *Reader) Line() int64 { return r.line }
-
-// Bytes returns how much of the file has been read, before unpacking.
-func (r *Reader) Bytes() int64 { return r.source.size.Load() }
 
 // Commas reports whether commas separate the cells.
 func (r *Reader) Commas() bool { return r.dialect.separator == ',' }
@@ -181,10 +179,6 @@ func (r *Reader) fill() (err error) {
 		return nil
 	}
 	return err
-}
-
-func (r *Reader) notef(format string, args ...any) {
-	r.notes = append(r.notes, fmt.Sprintf(format, args...))
 }
 
 func (r *Reader) pick(cells []Cell) []Cell {
@@ -221,6 +215,35 @@ func (r *Reader) Next() ([]Cell, error) {
 			return r.cells, nil
 		}
 	}
+}
+
+// Each calls see with the cells of [Reader.Next] for every row, and adds the line to its error.
+func (r *Reader) Each(ctx context.Context, see func(cells []Cell) error) error {
+	for {
+		cells, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if err := see(cells); err != nil {
+			return fmt.Errorf("line %d: %w", r.line, err)
+		}
+		if err := r.Tick(ctx, r.rows); err != nil {
+			return err
+		}
+	}
+}
+
+// Tick reports progress at some values of a counter, and then returns the error of the context.
+func (r *Reader) Tick(ctx context.Context, n int64) error {
+	if n%progressRows != 0 {
+		return nil
+	}
+	if r.options.Progress != nil {
+		r.options.Progress(r.rows)
+	}
+	return ctx.Err()
 }
 
 // hint adds to the error of a row that backslashes may explain.

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"sync/atomic"
 
 	"distributed-counter/internal/text"
 )
@@ -30,7 +29,6 @@ var foreign = []struct{ magic, what string }{
 // source delivers a file as UTF-8. It reads in a goroutine, so that a context ends the wait for a silent pipe.
 type source struct {
 	*io.PipeReader
-	size    atomic.Int64 // bytes read from the file
 	release func()
 }
 
@@ -52,7 +50,7 @@ func openSource(ctx context.Context, path string, in io.Reader) (*source, error)
 			_ = file.Close()
 		}
 	}}
-	go func() { w.CloseWithError(decode(w, counted{in, &s.size})) }()
+	go func() { w.CloseWithError(decode(w, in)) }()
 	return s, nil
 }
 
@@ -91,15 +89,4 @@ func (g gunzipped) Read(p []byte) (int, error) {
 
 func gzipError(err error) error {
 	return fmt.Errorf("the gzip data is cut off or damaged: %w: get the file again", err)
-}
-
-type counted struct {
-	io.Reader
-	size *atomic.Int64
-}
-
-func (c counted) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.size.Add(int64(n))
-	return n, err
 }

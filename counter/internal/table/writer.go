@@ -118,6 +118,9 @@ func (w *Writer) EndRow() error {
 	if w.json {
 		w.row = append(w.row, '}')
 	}
+	if w.file != nil {
+		w.file.Has(rowIDs(w.row))
+	}
 	w.row = append(w.row, '\n')
 	_, err := w.out.Write(w.row)
 	w.row, w.cells = w.row[:0], 0

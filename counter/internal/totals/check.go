@@ -2,7 +2,6 @@ package totals
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"math/big"
 	"strings"
@@ -45,6 +44,7 @@ type checker struct {
 	file         *File
 	in           *table.Reader
 	options      Options
+	isLog        bool // each row is one like
 	added        int64
 	sum          int64 // of the totals without doubt; it may wrap, since it is only compared
 	point, comma mark
@@ -58,7 +58,8 @@ type checker struct {
 }
 
 func newChecker(f *File, in *table.Reader, o Options) *checker {
-	return &checker{file: f, in: in, options: o, ids: table.IDs{Exact: o.ExactIDs, Exported: in.Manifest != nil},
+	return &checker{file: f, in: in, options: o, isLog: len(in.Guessed) == 1,
+		ids:   table.IDs{In: in, Role: "video", Valid: likes.CheckVideoID},
 		point: mark{name: "point"}, comma: mark{name: "comma"}}
 }
 
@@ -69,35 +70,26 @@ func (c *checker) mark(b byte) *mark {
 	return &c.comma
 }
 
-func (c *checker) row(line int64, video, total table.Cell) error {
-	id := c.ids.Of(video)
-	nameless := !id.Marked && video.Null()
-	isSum := nameless || !id.Marked && table.SumLabel(id.Text)
-	switch {
-	case nameless && total.Null(): // only other columns have something, such as the rest of a long title
-		c.in.Skip()
-		return nil
-	case nameless && !c.in.Totals:
-		return errors.New("the row has no video: delete such rows")
-	case isSum && !c.in.Totals:
-		return doubt.SumLabel.Errorf("%s: delete it or, if that is a video's id, pass --exact-ids",
-			unnamed(string(id.Text)))
-	}
-	n, err := c.total(line, total)
-	if err != nil {
-		return err
-	}
-	if isSum {
-		if c.sumRow != nil {
-			return fmt.Errorf("%s, and so does line %d: delete such rows", unnamed(string(id.Text)), c.sumRow.line)
+func (c *checker) row(cells []table.Cell) (err error) {
+	line, id, n := c.in.Line(), c.ids.Of(cells[0]), table.Number{Value: 1}
+	if !c.isLog {
+		nameless := !id.Marked && cells[0].Null()
+		if nameless && cells[1].Null() { // only other columns have something, such as the rest of a long title
+			c.in.Skip()
+			return nil
 		}
-		c.sumRow = &shown{line, string(id.Text), n}
-		return nil
+		if n, err = c.total(line, cells[1]); err != nil {
+			return err
+		}
+		if nameless || !id.Marked && table.SumLabel(id.Text) {
+			if c.sumRow != nil {
+				return fmt.Errorf("%s, and so does line %d: delete such rows", unnamed(string(id.Text)), c.sumRow.line)
+			}
+			c.sumRow = &shown{line, string(id.Text), n}
+			return nil
+		}
 	}
-	if err := likes.CheckVideoID(id.Text); err != nil {
-		return fmt.Errorf("%.40q: %w", id.Text, err)
-	}
-	if err := c.ids.Check(line, video, id); err != nil {
+	if _, err := c.ids.Read(cells[0]); err != nil {
 		return err
 	}
 	if n.Value < 0 {
@@ -152,36 +144,29 @@ func (c *checker) total(line int64, cell table.Cell) (table.Number, error) {
 
 // finish judges the file after its last row.
 func (c *checker) finish() error {
-	notes, err := c.ids.Finish()
-	if err != nil {
+	if err := c.ids.Finish(); err != nil {
 		return err
 	}
-	if err := c.chooseDecimal(c.in.Commas()); err != nil {
+	if err := c.chooseDecimal(); err != nil {
 		return err
 	}
 	if err := c.checkSumRow(); err != nil {
 		return err
 	}
-	f := c.file
-	if s := c.nulls; s.Count > 0 {
-		f.notef("empty or NULL totals read as 0: %d, the first on line %d", s.Count, s.Line)
-	}
-	if s := c.negatives; s.Count > 0 {
-		f.notef("negative totals, which later likes must first make up for: %d, the first on line %d", s.Count, s.Line)
-	}
-	f.Notes = append(f.Notes, notes...)
+	c.in.NoteAny(c.nulls, "empty or NULL totals read as 0")
+	c.in.NoteAny(c.negatives, "negative totals, which later likes must first make up for")
 	var first []string
 	for _, r := range c.first {
-		first = append(first, fmt.Sprintf("%q %d", r.video, f.settle(r.total)))
+		first = append(first, fmt.Sprintf("%q %d", r.video, c.file.settle(r.total)))
 	}
 	if first != nil {
-		f.notef("first rows: %s", strings.Join(first, ", "))
+		c.in.Notef("first rows: %s", strings.Join(first, ", "))
 	}
 	return nil
 }
 
 // chooseDecimal decides what totals such as 1.234 mean.
-func (c *checker) chooseDecimal(commas bool) error {
+func (c *checker) chooseDecimal() error {
 	first := c.point.doubt
 	if first.Count == 0 {
 		first = c.comma.doubt
@@ -195,7 +180,7 @@ func (c *checker) chooseDecimal(commas bool) error {
 		f.decimal = '.'
 	case chosen == "comma", chosen == "" && comma && !point:
 		f.decimal = ','
-	case commas && !comma && c.point.doubt.Count == 0: // where the comma is the decimal mark, files have semicolons
+	case c.in.Commas() && !comma && c.point.doubt.Count == 0: // files with a decimal comma have semicolons
 		f.decimal = '.'
 	default:
 		return doubt.DecimalMark.Errorf("line %d: the total %q may have a thousands separator or decimals: "+
@@ -211,7 +196,7 @@ func (c *checker) chooseDecimal(commas bool) error {
 		return fmt.Errorf("line %d: the total %q %w, since the decimal mark is a %s, as %s",
 			s.Line, s.Text, table.ErrFraction, m.name, why)
 	}
-	f.notef("decimal mark: %s", m.name)
+	c.in.Notef("decimal mark: %s", m.name)
 	return nil
 }
 
@@ -224,15 +209,15 @@ func (c *checker) checkSumRow() error {
 	sum := c.sum + f.settle(table.Number{Value: c.point.sum, Doubt: '.'}) +
 		f.settle(table.Number{Value: c.comma.sum, Doubt: ','})
 	if f.settle(r.total) == sum && c.added > 0 {
-		f.notef("skipped as the sum of the other rows: line %d", r.line)
+		c.in.Notef("skipped as the sum of the other rows: line %d", r.line)
 		return nil
 	}
-	err := fmt.Errorf("line %d: %s, and the others add up to %d, not %d: delete it",
+	fault := fmt.Sprintf("line %d: %s, and the others add up to %d, not %d",
 		r.line, unnamed(r.video), sum, f.settle(r.total))
-	if r.video == "" {
-		return err
+	if !table.SumLabel([]byte(r.video)) {
+		return fmt.Errorf("%s: delete it", fault)
 	}
-	return doubt.SumLabel.Errorf("%w or, if that is a video's id, pass --exact-ids", err)
+	return c.in.Ask(doubt.SumLabel, r.video, "%s. If it is no video, delete it", fault)
 }
 
 // see takes the total of a video, after its rows were merged.
@@ -247,6 +232,26 @@ func (c *checker) see(video []byte, total int64) {
 	}
 }
 
+// checkRows makes the checks that need the merged rows, and returns what the rows are.
+func (c *checker) checkRows() table.Rows {
+	if c.isLog {
+		c.in.DoubtUnread(doubt.UnreadTotals, totalNames, "If it has each row's likes, pass --total-column NAME")
+		c.in.DoubtUnread(doubt.UnreadViewers, table.ViewerNames, "If it says who gave the like, pass --pairs "+
+			"instead of --total-column none, or these viewers can like again")
+		return table.Likes
+	}
+	if c.sumRow == nil && c.in.Manifest == nil { // an export has no row of sums
+		c.doubtEnds()
+	}
+	if merged := c.added - c.file.Videos; merged > 0 {
+		c.in.Notef("rows merged by --duplicates %s: %d", c.file.duplicates, merged)
+		if c.file.duplicates == "sum" {
+			return table.Parts
+		}
+	}
+	return table.Totals
+}
+
 // doubtEnds looks for a first or last row that adds up the others, whatever its label. It may also be a video's, so it
 // is not skipped. Two small totals often add up to a third by chance, so that is only noted.
 func (c *checker) doubtEnds() {
@@ -256,13 +261,12 @@ func (c *checker) doubtEnds() {
 		switch {
 		case r.line == 0, i > 0 && bytes.Equal(r.video, c.ends[0].video):
 		case table.SumLabel(bytes.ReplaceAll(r.video, []byte(softHyphen), nil)):
-			c.in.Doubt(doubt.SumRow, "line %d is named like a row of sums. If it is one, delete it", r.line)
+			c.in.Doubt(doubt.SumRow, string(r.video), "line %d is named like a row of sums. If it is one, delete it", r.line)
 		case addsUp && c.liked > several:
-			c.in.Doubt(doubt.SumRow, "line %d has the video %.40q, whose total is the sum of all others. "+
-				"If it is a row of sums, delete it",
-				r.line, r.video)
+			c.in.Doubt(doubt.SumRow, string(r.video), "line %d has the video %.40q, whose total is the sum of all others. "+
+				"If it is a row of sums, delete it", r.line, r.video)
 		case addsUp && c.file.Videos > 2:
-			c.file.notef("Note: line %d is read as a video, but its total is the sum of all other rows. "+
+			c.in.Notef("Note: line %d is read as a video, but its total is the sum of all other rows. "+
 				"If it is a row of sums, delete it.", r.line)
 		}
 	}

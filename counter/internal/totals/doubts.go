@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/counter/internal/doubt"
 	"distributed-counter/counter/internal/table"
 )
 
@@ -39,42 +38,25 @@ func (o *Options) doubtVideo(found table.Head, all []table.Head) string {
 }
 
 // doubtTotal doubts a column whose name says that its numbers are ids or times, and one that was only left over and
-// has no numbers.
+// has times, or no numbers.
 func doubtTotal(found table.Head, all []table.Head) string {
 	others := found.IsKey() || strings.HasSuffix(found.Name, "_at") ||
 		found.Is("viewer", "user", "userid", "viewerid", "likedby", "voter", "createdat", "timestamp")
-	times := found.Is("date", "time", "datetime") && found.BeginsWithTime()
-	text := !found.First.Null() && !found.Numbers && !found.Is(slices.Concat(totalNames...)...)
+	text := !found.First.Null() && !found.Numbers
 	log := found.Name != "" || slices.ContainsFunc(all, table.Head.SeemsTimes) // or else a faulty first row
-	if others || times || text && log {
-		return fmt.Sprintf("the column %.40q seems to hold no totals. If each row is one like, pass --total-column none, "+
-			"or --pairs if it names the viewer. If it does hold totals", cmp.Or(found.Name, string(found.First.Text)))
+	if !found.Is(slices.Concat(totalNames...)...) && (others || found.BeginsWithTime() || text && log) {
+		return fmt.Sprintf("the column %.40q seems to hold no totals. %s. If it does hold totals",
+			cmp.Or(found.Name, string(found.First.Text)), table.OrLikes)
 	}
 	return ""
 }
 
-// checkGuesses refuses a column that was only left over, and seems to hold something else. Ids may be dates, and a
-// total may be as large as a Unix time, so an option can confirm it.
-func checkGuesses(guessed []table.Head) error {
-	video := guessed[0]
+// checkGuess refuses a column that was only left over for the videos, and seems to hold something else. Ids may be
+// dates, so an option can confirm it.
+func checkGuess(video table.Head) error {
 	counts := video.First.Numeric() && video.Is("views", "plays", "comments", "shares", "votes", "count", "sum")
 	if counts || video.SeemsTimes() {
 		return table.NoVideos(video)
 	}
-	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.BeginsWithTime() {
-		return doubt.UnlikelyColumn.Errorf("values such as %.40q would be read as totals, but look like times. "+
-			"If each row is one like, "+
-			"pass --total-column none. If they are totals, name their column with --total-column", total.First.Text)
-	}
 	return nil
-}
-
-// doubtUnreadTotals doubts that rows are to be counted if a column is named as one of totals is.
-func doubtUnreadTotals(in *table.Reader) {
-	in.EachIgnored(func(_ int, name string, _ table.Cell) {
-		if (table.Head{Name: name}).Is(slices.Concat(totalNames...)...) {
-			in.Doubt(doubt.UnreadTotals, "the column %.40q is not read. If it has each row's likes, "+
-				"choose it with --total-column", name)
-		}
-	})
 }

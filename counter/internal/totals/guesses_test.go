@@ -69,12 +69,12 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 		{"id,url,likes\n1,/cat,12\n", "--video-column", "--video-column url", "/cat=12"},
 		{`{"_id":{"$oid":"` + oid + `"},"articleId":"cat","likes":5}`, "--video-column", "--video-column articleId", "cat=5"},
 		{"user_id,video_id\n1017,cat\n", "--pairs", "--total-column user_id", "cat=1017"},
-		{"video,title,likes\ncat,Best, 2024,\n", "--every-row", "--every-row", "cat=2024"},
+		{"video,title,likes\ncat,Best, 2024,\n", "--accept", "--accept extra_cells:4", "cat=2024"},
 		{"501,12\n502,13\n", "--video-column", "--video-column 1", "501=12 502=13"},
-		{"video,total\n'cat',5\n", "--exact-ids", "--exact-ids", "'cat'=5"},
+		{"video,total\n'cat',5\n", "--accept", "--exact-ids", "'cat'=5"},
 		{"video,dislikes\ncat,5\n", "--total-column", "--total-column dislikes", "cat=5"},
 		{`{"video":"cat","dislikes":5}`, "--total-column", "--total-column dislikes", "cat=5"},
-		{"video,likes\nGe\u00adsamt,65\ncat,10\n", "--every-row", "--every-row", "Ge\u00adsamt=65 cat=10"},
+		{"video,likes\nGe\u00adsamt,65\ncat,10\n", "--accept", "--accept sum_row:Ge\u00adsamt", "Ge\u00adsamt=65 cat=10"},
 		{"cat,20,video\nlikes,22,video\n7,23,video\n", "--video-column", "--video-column 1 --total-column 2", "7=23 cat=20 likes=22"},
 		{"id,title,video,likes\n7,A cat,uploads/cat.mp4,5\n", "--video-column", "--video-column id", "7=5"},
 		{"id,headline,video,likes\n7,A cat,uploads/cat.mp4,5\n", "--video-column", "--video-column id", "7=5"},
@@ -83,9 +83,9 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 		{"id,video,likes\n7,0,5\n8,1,3\n9,0,2\n", "--video-column", "--video-column id", "7=5 8=3 9=2"},
 		{"post_id,video,likes\n7,False,5\n", "--video-column", "--video-column post_id", "7=5"},
 		{`{"id":7,"title":"A cat","video":0,"likes":5}`, "--video-column", "--video-column id", "7=5"},
-		{"video,likes\na,10\nb,20\nc,30\nAll,60\n", "--every-row", "--every-row", "All=60 a=10 b=20 c=30"},
-		{"video,likes\n合計,60\na,10\nb,20\nc,30\n", "--every-row", "--every-row", "a=10 b=20 c=30 合計=60"},
-		{inUTF16("video,likes\ncaf\ufffd,5\n"), "--exact-ids", "--exact-ids", "caf\ufffd=5"},
+		{"video,likes\na,10\nb,20\nc,30\nAll,60\n", "--accept", "--accept sum_row:All", "All=60 a=10 b=20 c=30"},
+		{"video,likes\n合計,60\na,10\nb,20\nc,30\n", "--accept", "--accept sum_row:合計", "a=10 b=20 c=30 合計=60"},
+		{inUTF16("video,likes\ncaf\ufffd,5\n"), "--accept", "--exact-ids", "caf\ufffd=5"},
 		{"id,video_id\n1,cat\n", "--pairs", "", ""},
 		{"video,created_at\ncat,1706745540\n", "--pairs", "", ""},
 		{"1017,cat\n1018,cat\n", "--pairs", "", ""},
@@ -152,11 +152,13 @@ func TestFirstRowThatMayBeAHeader(t *testing.T) {
 		"cat,5\ndog,\n":              false,
 		"video,total\nvideo,2024\n":  false,
 	} {
-		if got, err := read(t, text, "--video-column 1"); (err != nil) != stops || stops && !strings.Contains(err.Error(), "--every-row") {
-			t.Errorf("%q: %q, %v; want a refusal that names --every-row: %v", text, got, err, stops)
+		got, err := read(t, text, "--video-column 1")
+		_, answer, asks := strings.Cut(fmt.Sprint(err), "pass --accept ")
+		if (err != nil) != stops || asks != stops {
+			t.Errorf("%q: %q, %v; want a refusal that names --accept: %v", text, got, err, stops)
 		}
 		rows := strings.Count(text, "\n") - strings.Count(text, "video,total") - strings.Count(text, "a,b")
-		if got, err := read(t, text, "--every-row --video-column 1"); strings.Count(got, "=") != rows {
+		if got, err := read(t, text, "--video-column 1 --accept="+answer); strings.Count(got, "=") != rows {
 			t.Errorf("%q: %q, %v; want %d videos", text, got, err, rows)
 		}
 	}
@@ -212,16 +214,16 @@ func TestLogsOfAnonymousLikes(t *testing.T) {
 func TestCountingRows(t *testing.T) {
 	for _, tc := range []struct{ text, flags, want, says string }{
 		{"video,time\ncat,1\nvideo,time\ncat,2\n", "", "cat=2", ""},
-		{"video,likes\ncat,5\ncat,5\n", "", "", "--every-row"},
-		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum --every-row", "cat=2", ""},
+		{"video,likes\ncat,5\ncat,5\n", "", "", "--accept"},
+		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum --accept unread_totals:likes", "cat=2", ""},
 		{"post_id,type,created_at\n7,video,2024-01-30\n7,video,2024-01-31\n", "", "", "choose with --video-column"},
 		{"post_id,type,created_at\n7,video,2024-01-30\n7,video,2024-01-31\n", "--video-column post_id", "7=2", ""},
 		{"video,time\nvideo,2024-01-30\ncat,2024-01-31\n", "", "cat=1 video=1", ""},
 		{"video,2024-01-30\ncat,2024-01-31\n", "", "", "needs a header"},
-		{"video\ncat\nvideo\n", "", "", "--every-row"},
-		{"video\ncat\nvideo\n", "--every-row", "cat=1 video=1", ""},
+		{"video\ncat\nvideo\n", "", "", "--accept"},
+		{"video\ncat\nvideo\n", "--accept repeated_header:video", "cat=1 video=1", ""},
 		{"video,time\ncat,1\n,2\n", "", "", "line 3: the row has no video"},
-		{"video,time\ncat,1\nTotal,1\n", "", "", "--exact-ids"},
+		{"video,time\ncat,1\nTotal,1\n", "", "", "sum_label:Total"},
 		{"video,time\ncat,1\n", "--video-column 1", "cat=1", ""},
 		{"Likes of 2024,\n,\nvideo,time\ncat,1\n", "", "cat=1", ""},
 		{"dog,1\nvideo,time\ncat,1\n", "", "", "looks like data"},

@@ -4,6 +4,7 @@ package totals
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -13,7 +14,6 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/spf13/pflag"
 
@@ -22,19 +22,12 @@ import (
 	"distributed-counter/internal/spool"
 )
 
-// progressRows is how many rows pass between reports of progress.
-const progressRows = 1 << 14
-
 // Options say how to read a file. The zero value reads any file that leaves no doubt.
 type Options struct {
 	table.Options
 	VideoColumn, TotalColumn string // a name, or a number from 1; TotalColumn "none" counts the rows
 	DecimalMark              string // point or comma
 	Duplicates               string // sum, max or last
-	ExactIDs                 bool   // take ids as they stand
-
-	// Progress, if set, is told the rows and the bytes of the file that have been read.
-	Progress func(rows, bytes int64)
 }
 
 // Flags defines the options as flags.
@@ -43,7 +36,6 @@ func (o *Options) Flags(f *pflag.FlagSet) {
 	f.StringVar(&o.TotalColumn, "total-column", "", "the column of totals: its name, its number from 1, or none if each row is one like")
 	f.StringVar(&o.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
 	f.StringVar(&o.Duplicates, "duplicates", "", "the total of a video that is listed twice: sum, max or last")
-	f.BoolVar(&o.ExactIDs, "exact-ids", false, "take ids as they stand, even if they look padded, escaped or mangled")
 	o.Options.Flags(f)
 }
 
@@ -95,20 +87,6 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 	}
 	defer in.Close()
 	f := &File{Sum: new(big.Int), Manifest: in.Manifest, duplicates: o.Duplicates}
-	if m := f.Manifest; m != nil {
-		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
-	}
-	in.Totals = len(in.Guessed) > 1
-	if !in.Totals {
-		if o.Duplicates != "" && o.Duplicates != "sum" {
-			return nil, fmt.Errorf("--total-column none adds up each video's rows: leave out --duplicates %s", o.Duplicates)
-		}
-		f.duplicates = "sum"
-		f.notef("each row is one like")
-	}
-	if err := checkGuesses(in.Guessed); err != nil {
-		return nil, in.Explain(err)
-	}
 	if err := f.read(ctx, in, o); err != nil {
 		f.Close()
 		return nil, in.Explain(err)
@@ -116,61 +94,41 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 	return f, nil
 }
 
-func (f *File) notef(format string, args ...any) {
-	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
-}
-
-func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
+func (f *File) read(ctx context.Context, in *table.Reader, o Options) (err error) {
 	c := newChecker(f, in, o)
-	one := table.Cell{Text: []byte("1")}
-	var rows int64
-	report := func() error {
-		if o.Progress != nil {
-			o.Progress(rows, in.Bytes())
+	if c.isLog {
+		if o.Duplicates != "" && o.Duplicates != "sum" {
+			return fmt.Errorf("--total-column none adds up each video's rows: leave out --duplicates %s", o.Duplicates)
 		}
-		return ctx.Err()
+		f.duplicates = "sum"
+		in.Notef("each row is one like")
 	}
-	for {
-		cells, err := in.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return err
-		}
-		total := one
-		if in.Totals {
-			total = cells[1]
-		}
-		if err := c.row(in.Line(), cells[0], total); err != nil {
-			return fmt.Errorf("line %d: %w", in.Line(), err)
-		}
-		if rows++; rows%progressRows == 0 {
-			if err := report(); err != nil {
-				return err
-			}
-		}
-	}
-	if err := errors.Join(report(), c.finish()); err != nil {
+	if err := checkGuess(in.Guessed[0]); err != nil {
 		return err
 	}
-	if err := f.summarize(c.see, report); err != nil {
+	if err := in.Each(ctx, c.row); err != nil {
 		return err
 	}
-	if merged := c.added - f.Videos; merged > 0 && in.Totals {
-		f.notef("rows merged by --duplicates %s: %d", f.duplicates, merged)
+	if err := errors.Join(in.Tick(ctx, 0), c.finish()); err != nil {
+		return err
 	}
-	if !in.Totals {
-		doubtUnreadTotals(in)
-	} else if c.sumRow == nil && in.Manifest == nil { // an export has no row of sums
-		c.doubtEnds()
+	err = f.summarize(c.see, func() error { return in.Tick(ctx, f.Videos) })
+	if slices.Contains(doubt.In(err), doubt.RepeatedVideo) {
+		// The column that tells a video's rows apart comes first, or its dislikes would be added up with its likes.
+		_, other := in.Finish(table.Parts)
+		if unread := in.Unread(); unread != nil {
+			err = fmt.Errorf("%w. If some rows count other things, as %s may show, delete those", err, table.Quoted(unread))
+		}
+		return cmp.Or(other, err)
+	} else if err != nil {
+		return err
 	}
-	notes, err := in.Finish()
-	f.Notes = append(notes, f.Notes...)
+	f.Notes, err = in.Finish(c.checkRows())
 	return err
 }
 
 // summarize sets Videos, Sum and Digest. Systems remember digests, so the hashed text must never change.
-func (f *File) summarize(see func(video []byte, total int64), report func() error) error {
+func (f *File) summarize(see func(video []byte, total int64), tick func() error) error {
 	h := sha256.New()
 	w := bufio.NewWriter(h)
 	var n big.Int
@@ -179,10 +137,8 @@ func (f *File) summarize(see func(video []byte, total int64), report func() erro
 		f.Sum.Add(f.Sum, n.SetInt64(total))
 		line := append(append(w.AvailableBuffer(), video...), '\t')
 		_, _ = w.Write(append(strconv.AppendInt(line, total, 10), '\n')) // a hash never fails
-		if f.Videos++; f.Videos%progressRows == 0 {
-			return report()
-		}
-		return nil
+		f.Videos++
+		return tick()
 	})
 	_ = w.Flush()
 	h.Sum(f.Digest[:0])
@@ -230,10 +186,10 @@ func (f *File) Each(see func(video []byte, total int64) error) error {
 		case "last":
 			total = n
 		default:
-			return doubt.RepeatedVideo.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d: "+
-				"delete one, or pass --duplicates sum, max or last; "+
-				"if each row is one like, pass --total-column none instead, or --pairs if it names the viewer",
-				line, key, n, total, first)
+			return doubt.RepeatedVideo.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d. "+
+				"%s. If the rows are parts of its total, pass --duplicates sum. "+
+				"If each has the total so far, pass --duplicates max or --duplicates last",
+				line, key, n, total, first, table.OrLikes)
 		}
 		return nil
 	})
