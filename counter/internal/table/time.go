@@ -13,7 +13,8 @@ import (
 // The errors of [Cell.Time] complete a sentence about the cell.
 var (
 	errNoTime = errors.New("has no known form: write it as 2024-01-31T23:59:00Z")
-	errUnit   = errors.New("is no Unix time since 1990: write it as 2024-01-31T23:59:00Z")
+	errUnit   = errors.New("is no Unix time since 1990, but may be a spreadsheet's number of a day: " +
+		"write it as 2024-01-31T23:59:00Z")
 	errNoDate = errors.New("is not in the calendar, or before 1970")
 	errOrder  = doubt.DateOrder.Errorf("may begin with its day or its month: pass --date-order dmy or --date-order mdy")
 	// 24/11/26 may also begin with its year.
