@@ -28,7 +28,12 @@ func recount(t *testing.T, args []string, table string) (likes, notes string, er
 		all = append(all, fmt.Sprintf(format, args...))
 		return nil
 	}
-	date := func(ms int64) string { return time.UnixMilli(ms).UTC().Format("01-02") }
+	date := func(ms int64) string {
+		if ms == 0 {
+			return ""
+		}
+		return time.UnixMilli(ms).UTC().Format("@01-02")
+	}
 	var forImport importFlags
 	var forBackfill backfillFlags
 	set, in := pflag.NewFlagSet("", pflag.ContinueOnError), strings.NewReader(tableText.Replace(table))
@@ -46,7 +51,7 @@ func recount(t *testing.T, args []string, table string) (likes, notes string, er
 			return "", "", err
 		}
 		defer f.Close()
-		err = f.Each(func(r backfill.Row) error { return add("%s@%s=%d", r.Video, date(r.At), r.Count) })
+		err = f.Each(func(r backfill.Row) error { return add("%s%s=%d", r.Video, date(r.At), r.Count) })
 		return strings.Join(all, " "), strings.Join(f.Notes, "\n"), err
 	}
 	if err := forImport.pairs.check(set); err != nil {
@@ -58,8 +63,8 @@ func recount(t *testing.T, args []string, table string) (likes, notes string, er
 			return "", "", err
 		}
 		defer f.Close()
-		err = f.Each(func(r pairs.Row) error { return add("%s>%s@%s", r.Viewer, r.Video, date(r.At)) })
-		return strings.ReplaceAll(strings.Join(all, " "), "@01-01", ""), strings.Join(f.Notes, "\n"), err
+		err = f.Each(func(r pairs.Row) error { return add("%s>%s%s", r.Viewer, r.Video, date(r.At)) })
+		return strings.Join(all, " "), strings.Join(f.Notes, "\n"), err
 	}
 	f, err := totals.Read(t.Context(), "-", in, forImport.Options)
 	if err != nil {
@@ -83,7 +88,7 @@ func takeAdvice(t *testing.T, args []string, message, choice string) []string {
 	}
 	line := choice
 	if !ownValue && (choice == "--accept" || strings.HasSuffix(choice, "-column")) {
-		line = strings.Join(regexp.MustCompile(flag+` (('[^']*'|\\')+|\S*[^\s.,])`).FindAllString(message, -1), " ")
+		line = strings.Join(regexp.MustCompile(flag+` ((\$?'[^']*'|\\')+|\S*[^\s.,])`).FindAllString(message, -1), " ")
 	}
 	if m := regexp.MustCompile(flag + ` instead of (--\S+)`).FindStringSubmatch(message); m != nil {
 		i := slices.Index(args, m[1])
@@ -92,7 +97,7 @@ func takeAdvice(t *testing.T, args []string, message, choice string) []string {
 	if !strings.Contains(line, "'") {
 		return slices.Concat(args, strings.Fields(line))
 	}
-	words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+line).Output()
+	words, err := exec.CommandContext(t.Context(), "bash", "-c", `printf '%s\n' `+line).Output()
 	if err != nil {
 		t.Fatalf("a shell cannot read %s: %v", line, err)
 	}
@@ -107,6 +112,8 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 		paired = "import --pairs"
 		likes  = "id,user_id,video_id,created_at|1,ann,cat,D1|2,bob,cat,D2"
 	)
+	now := time.Now().UTC()
+	inTokyo := now.Add(9 * time.Hour).Format(time.DateTime)
 	var met []doubt.Code
 	for _, tc := range []struct{ command, table, choices, want string }{
 		{"import", likes, "--pairs", "ann>cat@03-01 bob>cat@03-02"},
@@ -143,6 +150,7 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 		{"import", "video,total|cat,1|Total,9", "--accept", "Total=9 cat=1"},
 		{"import", "video,total|1.23E+11,1|cat,2|Total,3", "--accept", "1.23E+11=1 cat=2"},
 		{"import", "video,total|1234567890123450000,1", "--accept", "1234567890123450000=1"},
+		{"import", "video,total|'cat',1", "--accept", "'cat'=1"},
 		{"import", "video,total|NA,1|'007,2", "--accept", "007=2 NA=1"},
 		{"import", "video,total|caf\ufffd,1", "--accept", "caf\ufffd=1"},
 		{"import", "video,total| cat,1", "--exact-ids", " cat=1"},
@@ -163,7 +171,7 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 		{paired, "user,video,time|ann,cat,01/02/2024", "--date-order dmy", "ann>cat@02-01"},
 		{paired, "user,video,time|ann,cat,1/2/24", "--date-order mdy", "ann>cat@01-02"},
 		{paired, "user,video,time|ann,cat,D1 01:00", "--time-zone=+05:00", "ann>cat@02-29"},
-		{paired, "user,video,time|ann,cat,2025-01-10 05:00", "--time-zone=+09:00", "ann>cat@01-09"},
+		{paired, "user,video,time|ann,cat," + inTokyo, "--time-zone=+09:00", "ann>cat@" + now.Format("01-02")},
 		{"import --time-zone +05:00", "user,video,time|ann,cat,D1", "--pairs", "ann>cat@02-29"},
 		{"backfill", "video,date,votes|cat,D1,9|cat,D2,4", "--count-column", "cat@03-01=9 cat@03-02=4"},
 		{"backfill", "video,date,votes|cat,D1,4|cat,D2,9", "--count-column;--cumulative", "cat@03-01=4 cat@03-02=5"},
@@ -184,8 +192,7 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 		{"backfill", "video,date,count|cat,D1T00:00+01:00,2", "--time-zone Europe/Berlin", "cat@03-01=2"},
 		{"backfill", "date,n2|D1,12|D2,7", "--video-column=n2", "12@03-01=1 7@03-02=1"},
 	} {
-		underFakeTime(t, func(t *testing.T) {
-			time.Sleep(time.Until(time.Date(2025, 1, 10, 0, 0, 0, 0, time.UTC)))
+		t.Run("", func(t *testing.T) {
 			args := strings.Fields(tc.command)
 			for choice := range strings.SplitSeq(tc.choices, ";") {
 				_, notes, err := recount(t, args, tc.table)

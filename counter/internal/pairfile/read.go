@@ -131,9 +131,10 @@ type checker struct {
 }
 
 func newChecker(f *File, in *table.Reader, clock table.Clock) *checker {
+	isViewer := func(id []byte) error { return pairs.CheckViewer(string(id)) }
 	return &checker{file: f, in: in, clock: clock, latest: time.Now().Add(clockSkew).UnixMilli(),
 		withoutTime: "pass --time-column none",
-		viewers:     table.IDs{In: in, Role: "viewer", Valid: func(id []byte) error { return pairs.CheckViewer(string(id)) }},
+		viewers:     table.IDs{In: in, Role: "viewer", Valid: isViewer},
 		videos:      table.IDs{In: in, Role: "video", Valid: likes.CheckVideoID}}
 }
 

@@ -80,8 +80,8 @@ func (r *Reader) Finish(rows Rows) (notes []string, err error) {
 	r.NoteAny(r.skipped, "skipped as empty rows, rules or comments")
 	r.NoteAny(r.repeats, "skipped as repeated headers")
 	if r.alike.Count > 0 {
-		r.Doubt(doubt.RepeatedHeader, r.subject(r.header), "rows that may repeat the header: %v. If they do, delete them",
-			r.alike)
+		r.Doubt(doubt.RepeatedHeader, r.subject(r.header),
+			"rows that may repeat the header: %v. If they do, delete them", r.alike)
 	}
 	if r.long.Count > 0 {
 		r.Doubt(doubt.ExtraCells, fmt.Sprint(r.width+1), "rows with empty cells beyond the last column: %v. "+

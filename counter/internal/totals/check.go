@@ -261,7 +261,8 @@ func (c *checker) doubtEnds() {
 		switch {
 		case r.line == 0, i > 0 && bytes.Equal(r.video, c.ends[0].video):
 		case table.SumLabel(bytes.ReplaceAll(r.video, []byte(softHyphen), nil)):
-			c.in.Doubt(doubt.SumRow, string(r.video), "line %d is named like a row of sums. If it is one, delete it", r.line)
+			c.in.Doubt(doubt.SumRow, string(r.video),
+				"line %d is named like a row of sums. If it is one, delete it", r.line)
 		case addsUp && c.liked > several:
 			c.in.Doubt(doubt.SumRow, string(r.video), "line %d has the video %.40q, whose total is the sum of all others. "+
 				"If it is a row of sums, delete it", r.line, r.video)
