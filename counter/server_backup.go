@@ -12,6 +12,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/counter/internal/nightly"
+	"distributed-counter/internal/settings"
 )
 
 const defaultBackupDays = "14"
@@ -31,7 +32,7 @@ func serverBackupCommand(c *console) *cobra.Command {
 			}
 			job := &nightly.Job{
 				Folder: args[0], State: args[1], Settings: args[2],
-				Days: days, Remote: c.getenv("LIKES_BACKUP_REMOTE"), Log: c.err,
+				Days: days, Remote: c.getenv("LIKES_BACKUP_REMOTE"), Log: c.err, Public: settings.PublicNames(),
 			}
 			job.Rclone = job.RunRclone
 			job.SaveLikes = func(ctx context.Context) (string, func(int) error, error) {

@@ -43,8 +43,15 @@ func (s Setting) also(names ...string) Setting { s.Aliases = names; return s }
 // hidden returns s marked as a secret, so that its value never appears in errors and logs.
 func (s Setting) hidden() Setting { s.secret = true; return s }
 
-// IsSecret reports whether the value must not be logged.
-func (s Setting) IsSecret() bool { return s.secret }
+// PublicNames returns the names and aliases of all settings that are no secrets.
+func PublicNames() (names []string) {
+	for _, row := range Table() {
+		if !row.secret {
+			names = append(append(names, row.Name), row.Aliases...)
+		}
+	}
+	return names
+}
 
 // follows returns s with a default that depends on other settings. The argument 'derived'
 // computes the default, and the argument 'words' describes it for the documentation.

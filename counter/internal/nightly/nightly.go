@@ -44,6 +44,8 @@ type Job struct {
 	Days     int    // for which backups are kept
 	Remote   string // where they are copied; may be empty
 	Log      io.Writer
+	// Public has the names of the programs' settings that are no secrets.
+	Public []string
 
 	// SaveLikes writes a backup into Folder, and fails if that is doubtful. The function that it returns deletes the
 	// backups that the new one supersedes, but for the newest ones.

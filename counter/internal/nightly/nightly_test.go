@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/counter/internal/envfile"
+	"distributed-counter/internal/settings"
 )
 
 // server has a fleet, a gateway and a remote that the test controls.
@@ -38,7 +39,7 @@ func newServer(t *testing.T) *server {
 	s := &server{T: t, history: 1, likes: packed("likes"), remote: make(map[string][]byte)}
 	s.Job = Job{
 		Folder: t.TempDir(), State: t.TempDir(), Settings: t.TempDir(), Days: 10, Remote: "store:likes", Log: &s.log,
-		SaveLikes: s.saveLikes, SaveHistory: s.saveHistory, Rclone: s.rclone,
+		SaveLikes: s.saveLikes, SaveHistory: s.saveHistory, Rclone: s.rclone, Public: settings.PublicNames(),
 	}
 	s.put(s.Settings, acceptedName, "LIKES_HOST=running")
 	s.put(s.Settings, "settings.env", "edited")
@@ -311,7 +312,7 @@ func TestBackupHasAllSettingsOfANewServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, left := split(all); left != nil {
+		if _, left := newServer(t).split(all); left != nil {
 			t.Errorf("a backup of %s lacks %q", path, left)
 		}
 	}

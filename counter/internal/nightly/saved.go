@@ -3,11 +3,9 @@ package nightly
 import (
 	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
 	"distributed-counter/counter/internal/envfile"
-	"distributed-counter/internal/settings"
 )
 
 // This file says what a backup takes from the folder of the settings. Whoever can read the backups must not get into
@@ -21,8 +19,7 @@ var (
 	madeBySetup = regexp.MustCompile(`^[0-9a-f]{64}$`)
 )
 
-// savedValues has the values that go in, for the settings that the programs do not know or do not log. All their other
-// settings go in too.
+// savedValues has the values that go in, by setting. Any other setting goes in only if it is in [Job.Public].
 var savedValues = map[string]*regexp.Regexp{
 	"LIKES_HOST": anything, "LIKES_RUNNER": anything, "LIKES_PROXY": anything, "LIKES_BACKUP_DAYS": anything,
 	"LIKES_DATABASE_OPTIONS": anything,
@@ -42,13 +39,11 @@ var savedValues = map[string]*regexp.Regexp{
 var fileSettings = []string{"COUNTER_VIDEOS_FILE", "COUNTER_TOKEN_KEYS", "COUNTER_KAFKA_TLS_CA"}
 
 // split returns the settings that go into a backup, and the names of the others.
-func split(all *envfile.File) (saved *envfile.File, left []string) {
+func (j *Job) split(all *envfile.File) (saved *envfile.File, left []string) {
 	rules := maps.Clone(savedValues)
-	for _, row := range settings.Table() {
-		for _, name := range slices.Concat(row.Aliases, []string{row.Name}) {
-			if rules[name] == nil && !row.IsSecret() {
-				rules[name] = anything
-			}
+	for _, name := range j.Public {
+		if rules[name] == nil {
+			rules[name] = anything
 		}
 	}
 	// A provider such as Supabase signs with its own secret, which also opens its database. Its issuer is a URL.

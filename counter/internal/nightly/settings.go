@@ -38,7 +38,7 @@ func (j *Job) saveSettings(stem string) error {
 	if err != nil {
 		return fmt.Errorf("%s, %w", acceptedName, err)
 	}
-	saved, left := split(all)
+	saved, left := j.split(all)
 	names, leftFiles, err := j.ownersFiles(saved)
 	if err != nil {
 		return err

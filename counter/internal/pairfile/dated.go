@@ -86,8 +86,9 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		return nil, err
 	}
 	defer in.Close()
-	c := &datedChecker{checker: *newChecker(nil, in, clock), viewer: -1, count: -1, decimal: decimalMarks[o.DecimalMark],
-		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
+	c := &datedChecker{checker: *newChecker(nil, in, clock), viewer: -1, count: -1,
+		decimal: decimalMarks[o.DecimalMark],
+		dated:   &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
 	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
 	c.withoutTime = "choose another column with --time-column, or delete the row"
 	// In a table with viewers, each row is one like, and a number beside it is most likely the video's total. So counts

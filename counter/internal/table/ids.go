@@ -86,7 +86,8 @@ func (c *IDs) check(id []byte, isBare bool) error {
 	case isDamaged(id) && c.In.Manifest == nil:
 		return ask(doubt.DamagedID, c.Role, "the id %q has U+FFFD. If that stands for a damaged character, correct it", id)
 	case mangled != "":
-		return ask(doubt.MangledID, c.Role, "the id %q looks like %s that a spreadsheet made of it. "+asText, id, mangled)
+		return ask(doubt.MangledID, c.Role, "the id %q looks like %s that a spreadsheet made of it. "+asText,
+			id, mangled)
 	}
 	return nil
 }
