@@ -23,7 +23,7 @@ type Counts struct {
 	erasures erasures
 }
 
-// New returns empty Counts. The disk may be nil. Its rows are ignored until [Counts.Resume] or [Counts.Saved].
+// New returns empty Counts. The disk may be nil. Its rows are ignored until [Counts.Resume] or [Save.Written].
 func New(pane time.Duration, disk kv.Store) *Counts {
 	return &Counts{pane: pane, values: newTable(disk), erasures: erasures{seed: maphash.MakeSeed()}}
 }
@@ -96,15 +96,7 @@ func (c *Counts) SetFinal(window int, f *likes.Final) {
 	c.boards[window].update(closed, Ranked{f.Video, f.InTime(), f.Unlikes, f.Total})
 }
 
-// Summary is what is saved beside the rows.
-type Summary struct {
-	Videos int64 `json:"videos"`
-	// Boards holds two rankings for each window length: for the newest window, and for the window before it.
-	Boards  [len(likes.Windows)][2]savedRanking `json:"boards"`
-	AllTime Top                                 `json:"all_time"`
-}
-
-// Unsaved returns how many videos have changed since the last save.
+// Unsaved returns how many videos have changed and wait for a save to begin.
 func (c *Counts) Unsaved() int { return len(c.values.unsaved) }
 
 // Complete reads the rows of the changed videos, which a change itself does not.
@@ -113,26 +105,6 @@ func (c *Counts) Complete() error { return c.values.completeAll() }
 // ReadAhead does most of the work of [Counts.Complete] in the background, if there is much. It reports whether that is
 // still under way.
 func (c *Counts) ReadAhead() bool { return c.values.readAhead() }
-
-// Changed returns what a save must write. It is valid until the next change.
-func (c *Counts) Changed() ([]kv.Row, Summary, error) {
-	if err := c.Complete(); err != nil {
-		return nil, Summary{}, err
-	}
-	s := Summary{Videos: c.values.videos.Load(), AllTime: c.allTime.snapshot()}
-	for i := range c.boards {
-		for j, r := range [...]Ranking{c.boards[i].newest, c.boards[i].before} {
-			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
-		}
-	}
-	return c.values.changed(), s, nil
-}
-
-// Saved notes that the result of [Counts.Changed] is on the disk, and that no rows of other Counts are.
-func (c *Counts) Saved() {
-	c.values.attached.Store(true)
-	c.values.markSaved()
-}
 
 // Resume replaces all counts with those on the disk.
 func (c *Counts) Resume(s Summary) {

@@ -13,7 +13,7 @@ const (
 	// manyRows is the number of rows from which on it pays to read them in order.
 	manyRows = 2000
 	// slowRows is the number of rows from which on reading them takes so long that the writer should not wait.
-	slowRows = kv.MaxUnsaved
+	slowRows = 200
 )
 
 // complete adds the row of a video to its values, if they are partial. The caller holds the shard's lock.
@@ -63,25 +63,28 @@ func (t *table) completeAll() error {
 }
 
 // readAhead begins to complete the partial values in the background, if they are many. It reports whether that is
-// still under way.
+// still under way. More come meanwhile, so it goes on in rounds, as long as each is at most half of the one before.
 func (t *table) readAhead() bool {
-	if t.ahead == nil {
-		if len(t.unsaved)-t.whole < slowRows {
-			return false
+	if t.ahead != nil {
+		select {
+		case <-t.ahead.done:
+			t.endReadAhead()
+		default:
+			return true
 		}
-		a := &readAhead{videos: slices.Clone(t.unsaved[t.whole:]), done: make(chan struct{})}
-		t.ahead = a
-		go func() {
-			defer close(a.done)
-			a.whole, _ = t.completeEach(a.videos) // completeAll meets the error again
-		}()
 	}
-	select {
-	case <-t.ahead.done:
+	left := len(t.unsaved) - t.whole
+	if left < slowRows || t.lastAhead > 0 && left > t.lastAhead/2 {
 		return false
-	default:
-		return true
 	}
+	a := &readAhead{videos: slices.Clone(t.unsaved[t.whole:]), done: make(chan struct{})}
+	t.ahead = a
+	t.lastAhead = left
+	go func() {
+		defer close(a.done)
+		a.whole, _ = t.completeEach(a.videos) // completeAll meets the error again
+	}()
+	return true
 }
 
 // readAhead is a goroutine that completes a copy of the unsaved videos after the first [table.whole].

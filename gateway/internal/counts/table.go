@@ -36,6 +36,8 @@ type table struct {
 	unsaved    []unsavedVideo
 	whole      int          // so many of the first unsaved videos are known not to be partial
 	ahead      *readAhead   // nil unless one has begun
+	lastAhead  int          // the videos of the last readAhead since a save began
+	generation uint16       // counts the saves that have begun; it may wrap, since only one is under way at a time
 	videos     atomic.Int64 // those that have counts; a new one may be missing while its values are partial
 	attached   atomic.Bool  // the rows on the disk belong to this table; until then, they are ignored
 	// written is a Bloom filter of all videos that the store may have. It is set only while
@@ -143,6 +145,11 @@ func (t *table) change(id likes.VideoID, by func(*values)) {
 	if !inMemory {
 		v = &values{partial: t.attached.Load() && (t.written == nil || t.written.TestString(string(id)))}
 	}
+	wasCopy := inMemory && !v.changed
+	beingSaved := v.changed && v.generation != t.generation
+	if beingSaved {
+		v = v.replace()
+	}
 	v.reused = inMemory
 	wasEmpty := v.empty()
 	by(v)
@@ -153,7 +160,7 @@ func (t *table) change(id likes.VideoID, by func(*values)) {
 	case !wasEmpty && v.empty():
 		t.videos.Add(-1)
 	}
-	if !inMemory {
+	if !inMemory || beingSaved {
 		s.videos[id] = v
 	}
 	switch {
@@ -161,50 +168,15 @@ func (t *table) change(id likes.VideoID, by func(*values)) {
 		delete(s.videos, id)
 	case t.disk != nil && !v.changed:
 		v.changed = true
+		v.generation = t.generation
 		t.unsaved = append(t.unsaved, unsavedVideo{id, s, v})
-		if inMemory {
+		if wasCopy {
 			s.copies--
 		}
 		if t.written != nil {
 			t.written.AddString(string(id))
 		}
 	}
-}
-
-// changed returns the rows of the videos that have changed since the last save. None may be partial.
-func (t *table) changed() []kv.Row {
-	rows := make([]kv.Row, 0, len(t.unsaved)+1)        // one more row is for the saved state
-	text := make([]byte, 0, typicalRow*len(t.unsaved)) // one buffer for all rows is faster than an allocation per row
-	for _, v := range t.unsaved {                      // without a lock, since only this goroutine writes
-		begin := len(text)
-		text = append(text, v.id...)
-		value := len(text)
-		text = v.append(text)
-		row := kv.Row{Key: text[begin:value:value]}
-		if len(text) > value {
-			row.Value = text[value:len(text):len(text)]
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-// markSaved notes that the results of [table.changed] are in the store. The videos stay as copies, while they fit.
-// But in a flood of changes, those that were used only once would just push out the popular ones.
-func (t *table) markSaved() {
-	flood := len(t.unsaved) >= kv.MaxUnsaved/2
-	for _, v := range t.unsaved {
-		v.shard.mu.Lock()
-		v.changed = false
-		if flood && !v.reused {
-			delete(v.shard.videos, v.id)
-		} else {
-			v.shard.copies++
-			v.shard.trim(t.mostCopies)
-		}
-		v.shard.mu.Unlock()
-	}
-	t.unsaved, t.whole = nil, 0
 }
 
 // eachTotal calls the function 'use' once for each video with a prefix, with the total in its running counts, or 0. Any
@@ -259,5 +231,5 @@ func (t *table) clear() {
 		s.videos, s.copies = make(map[likes.VideoID]*values), 0
 		s.mu.Unlock()
 	}
-	t.unsaved, t.whole = nil, 0
+	t.unsaved, t.whole, t.lastAhead = nil, 0, 0
 }

@@ -37,13 +37,15 @@ func (d *countedDisk) GetNext(key []byte) ([]byte, error) {
 }
 
 func save(t rapid.TB, c *Counts, d kv.Store) Summary {
-	rows, summary, err := c.Changed()
-	if err = cmp.Or(err, d.Write(rows)); err != nil {
+	s, err := c.BeginSave()
+	if err == nil {
+		err = d.Write(s.Rows())
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
-	c.Saved()
-	summary.AllTime.Videos = slices.Clone(summary.AllTime.Videos)
-	return summary
+	s.Written()
+	return s.Summary
 }
 
 func TestFloodIsReadInOrderAndLeavesTheCopiesAlone(t *testing.T) {
@@ -77,19 +79,24 @@ func TestReadAhead(t *testing.T) {
 	if c.ReadAhead(); c.values.ahead != nil {
 		t.Fatal("too few rows are read ahead")
 	}
-	set(0, slowRows, 1)
+	const flood = 2 * manyRows
+	set(0, flood, 1)
 	c.ReadAhead()
-	set(slowRows/2, slowRows+10, 2)
+	set(flood/2, flood+manyRows, 2) // enough for a second round
+	for c.values.lastAhead == flood && c.ReadAhead() {
+		runtime.Gosched()
+	}
+	set(flood+manyRows, flood+manyRows+10, 3)
 	for c.ReadAhead() {
 		runtime.Gosched()
 	}
 	ahead := len(d.inOrder)
 	summary := save(t, c, d)
-	if ahead != slowRows || d.reads != 10 || summary.Videos != slowRows+10 {
+	if ahead != flood+manyRows || d.reads != 10 || summary.Videos != flood+manyRows+10 {
 		t.Errorf("%d rows were read ahead, and %d by the save of %d videos", ahead, d.reads, summary.Videos)
 	}
 	c.Resume(summary)
-	for id, want := range map[int]int64{0: 1, slowRows - 1: 2, slowRows + 9: 2} {
+	for id, want := range map[int]int64{0: 1, flood - 1: 2, flood + manyRows + 9: 3} {
 		if got, err := c.Total(likes.VideoID(strconv.Itoa(id))); got != want || err != nil {
 			t.Errorf("video %d has the total %d and the error %v, want %d", id, got, err, want)
 		}
@@ -97,13 +104,14 @@ func TestReadAhead(t *testing.T) {
 }
 
 // Whenever the row of a changed video is read, and whether or not that fails first, the counts are those of a Counts
-// that has everything in memory.
+// that has everything in memory. A save writes those of the moment when it began, whatever changes meanwhile.
 func TestPartialValuesAgainstMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := &countedDisk{Store: kvtest.New()}
 		stored, memory := New(pane, d), New(pane, nil)
 		stored.Resume(Summary{})
-		ids, small := rapid.SampledFrom([]likes.VideoID{"cat", "dog", "owl"}), rapid.Uint64Range(0, 2)
+		all := []likes.VideoID{"cat", "dog", "owl"}
+		ids, small := rapid.SampledFrom(all), rapid.Uint64Range(0, 2)
 		window := func(t *rapid.T) likes.WindowCount {
 			start := at(int64(small.Draw(t, "minute")) * 60_000)
 			return likes.WindowCount{Start: start, End: start.Add(time.Minute), Count: small.Draw(t, "count"),
@@ -114,6 +122,27 @@ func TestPartialValuesAgainstMemory(t *testing.T) {
 			want, _ := memory.Video(id)
 			if got, err := stored.Video(id); err != nil || got != want {
 				t.Fatalf("got %+v, %v, want %+v", got, err, want)
+			}
+		}
+		var underWay *Save
+		var atBegin map[likes.VideoID]Video
+		endSave := func(t *rapid.T) {
+			s := underWay
+			underWay = nil
+			switch {
+			case s == nil:
+			case rapid.Bool().Draw(t, "refused"):
+				s.Failed()
+			default:
+				d.Write(s.Rows())
+				s.Written()
+				restarted := New(pane, d)
+				restarted.Resume(s.Summary)
+				for id, want := range atBegin {
+					if got, err := restarted.Video(id); err != nil || got != want {
+						t.Fatalf("the disk has %+v, %v, want %+v", got, err, want)
+					}
+				}
 			}
 		}
 		t.Repeat(map[string]func(*rapid.T){
@@ -140,10 +169,20 @@ func TestPartialValuesAgainstMemory(t *testing.T) {
 			"failure": func(t *rapid.T) {
 				d.readError = errors.New("unreadable")
 				stored.Video(ids.Draw(t, "id"))
-				stored.Changed()
+				stored.Complete()
 				d.readError = nil
 			},
+			"begin a save": func(t *rapid.T) {
+				endSave(t)
+				underWay, _ = stored.BeginSave()
+				atBegin = make(map[likes.VideoID]Video)
+				for _, id := range all {
+					atBegin[id], _ = memory.Video(id)
+				}
+			},
+			"end a save": endSave,
 			"restart": func(t *rapid.T) {
+				endSave(t)
 				stored.Resume(save(t, stored, d))
 				if stored.Videos() != memory.Videos() {
 					t.Fatalf("%d videos, want %d", stored.Videos(), memory.Videos())

@@ -106,8 +106,7 @@ func TestAllTimeIsTheSortedList(t *testing.T) {
 				}
 			}
 			if store != nil && rapid.Bool().Draw(t, "restart") {
-				rows, summary, _ := f.Changed()
-				store.Write(rows)
+				summary := save(t, f, store)
 				f = New(pane, store)
 				f.Resume(summary)
 			}

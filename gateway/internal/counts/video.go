@@ -57,10 +57,15 @@ type values struct {
 	running [len(likes.Windows)]running
 	finals  [len(likes.Windows)]final
 	live    bool // there are running counts
-	changed bool // since the last save
+	changed bool // the store may lack them
 	partial bool // the counts that are missing here may be in the store
 	reused  bool // they were read, or changed again, since they came into memory
-	rare    *rare
+	// replaced is set if they belong to a [Save], and the table has newer ones.
+	replaced bool
+	// generation is that of the table at their last change. If they are changed, an older one means that they belong
+	// to a Save.
+	generation uint16
+	rare       *rare
 }
 
 // rare holds, by window, the numbers that are 0 for most videos.

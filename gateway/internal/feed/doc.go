@@ -21,7 +21,9 @@
 //
 // # Parts
 //
-// One goroutine reads and saves, so a save always has every record before its offsets. Its parts are:
+// One goroutine reads, and takes the snapshot for each save, so a save has exactly the records before its offsets.
+// Another goroutine writes it. Meanwhile the first takes only running counts, so the history needs no snapshot. The
+// parts are:
 //
 //	cursor    owns the offsets, and says in which phase the reading is
 //	intake    turns a record into counts, history and a change for the audience

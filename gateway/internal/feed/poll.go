@@ -20,27 +20,33 @@ const (
 	fullBacklog = 20_000
 )
 
-// poll reads records until ctx is done.
+// saverEvery is the time between two looks at what the saver does in the background.
+const saverEvery = 2 * time.Millisecond
+
+// poll reads records until ctx is done. While the saver writes, it takes only running counts. It returns only when no
+// write is under way, so the rest of the feed never meets one.
 func (s *session) poll(ctx context.Context) error {
+	defer s.saver.await()
 	for {
-		s.backfill.fetch(ctx, s.cursor.phase == live && !s.saver.blocksHistory())
+		if s.saver.writing == nil {
+			s.backfill.fetch(ctx, s.cursor.phase == live && !s.saver.blocksHistory())
+		}
 		fetches := s.pollOnce(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
+		if s.cursor.phase != live || fetches.Err() != nil || s.Counts().Unsaved() >= mostMeanwhile {
+			s.saver.await()
+		}
+		s.saver.endIfDone()
 		if err := s.takeFetched(fetches); err != nil {
 			return err
 		}
 		s.throttle()
-		if err := s.takeNews(); err != nil {
-			return err
+		if s.saver.writing != nil {
+			continue
 		}
-		if err := s.upkeep(); err != nil {
-			return err
-		}
-		s.givePastATurn()
-		s.saver.saveIfDue()
-		if err := s.updateProgress(); err != nil {
+		if err := s.betweenWrites(); err != nil {
 			return err
 		}
 		for _, e := range fetches.Errors() {
@@ -52,10 +58,28 @@ func (s *session) poll(ctx context.Context) error {
 	}
 }
 
+// betweenWrites does what may change the history or the disk, and then perhaps begins the next write.
+func (s *session) betweenWrites() error {
+	if err := s.takeNews(); err != nil {
+		return err
+	}
+	if err := s.upkeep(); err != nil {
+		return err
+	}
+	s.givePastATurn()
+	if err := s.updateProgress(); err != nil {
+		return err
+	}
+	s.saver.beginIfDue()
+	return nil
+}
+
 // pollOnce waits for records, but only until other work may be due.
 func (s *session) pollOnce(ctx context.Context) kgo.Fetches {
 	longest := layoutEvery
 	switch {
+	case s.saver.writing != nil || s.saver.readsAhead:
+		longest = saverEvery
 	case s.hasBacklog():
 		longest = max(time.Until(s.restUntil), time.Millisecond)
 	case time.Since(s.pastTurn) < pastWithin:
@@ -99,7 +123,7 @@ func (s *session) takeFetched(fetches kgo.Fetches) (err error) {
 		return err
 	case hasErrors || s.cursor.phase != live:
 		return s.takeBacklog()
-	case s.hasBacklog() && !time.Now().Before(s.restUntil):
+	case s.hasBacklog() && s.saver.writing == nil && !time.Now().Before(s.restUntil):
 		return s.takeTurn()
 	}
 	return nil

@@ -55,6 +55,9 @@ type saver struct {
 	offsets    kclient.Offsets
 	stateBytes int
 
+	writing    *write // nil unless one is under way
+	readsAhead bool   // a save is due, and waits until the rows of its videos are read
+
 	probed time.Time
 	wanted chan chan struct{} // asks for a save, and is closed after it
 
@@ -106,37 +109,38 @@ func (s *saver) report(err error) {
 
 // probe finds out how the disk is, while nothing is saved.
 func (s *saver) probe() {
-	if s.cfg.Store == nil {
-		return
-	}
-	err := s.cfg.Store.Open()
-	if err == nil {
-		err = s.cfg.Store.Write(nil)
-	}
-	s.probed = time.Now()
-	s.report(err)
+	s.beginProbe()
+	s.await()
 }
 
 // blocksHistory reports whether the history has as many unsaved rows as it may, and the disk refuses them.
 func (s *saver) blocksHistory() bool { return s.failing() && s.intake.history.Load().IsFull() }
 
+// saveIfDue is like [saver.beginIfDue], but waits for the write.
 func (s *saver) saveIfDue() {
+	s.beginIfDue()
+	s.await()
+}
+
+// beginIfDue begins a save or a probe, if one is due. No write may be under way.
+func (s *saver) beginIfDue() {
+	s.readsAhead = false
 	select {
 	case done := <-s.wanted:
-		s.save()
-		close(done)
+		s.beginSave(func() { close(done) })
+		return
 	default:
 	}
 	now := s.situation()
 	switch next, reason := decide(now); next {
 	case doSave:
-		if now.mayReadAhead() && s.intake.counts.ReadAhead() {
-			return
+		s.readsAhead = now.mayReadAhead() && s.intake.counts.ReadAhead()
+		if !s.readsAhead {
+			s.cfg.Log.Debug("saving counts", "why", reason)
+			s.beginSave(func() {})
 		}
-		s.cfg.Log.Debug("saving counts", "why", reason)
-		s.save()
 	case doProbe:
-		s.probe()
+		s.beginProbe()
 	case doWait:
 	}
 }
@@ -164,20 +168,10 @@ func (s *saver) awaitSave(ctx context.Context) {
 	}
 }
 
-// save writes all changes. If that fails, they stay in memory.
+// save writes all changes, and waits for that. If it fails, they stay in memory. No write may be under way.
 func (s *saver) save() {
-	if s.holds == nothing || s.cursor.phase == waiting {
-		return
-	}
-	s.at = time.Now()
-	if s.cursor.phase == live {
-		s.intake.erasures.Forget(s.at.Add(-keepErasures))
-	}
-	err := s.prepare()
-	if err == nil {
-		err = s.write()
-	}
-	s.report(err)
+	s.beginSave(func() {})
+	s.await()
 }
 
 // prepare makes the disk ready for a write.
@@ -220,37 +214,5 @@ func (s *saver) copyIfDue() error {
 	s.copy = copyDone
 	s.cfg.Log.Warn("videos that seem to be erased are removed from the history: delete the copy that still has them, "+
 		"or restore it if other videos are missing", "file", path)
-	return nil
-}
-
-func (s *saver) write() error {
-	h := s.intake.history.Load()
-	state := resume.State{Format: resume.Format, Pane: s.cfg.Pane, At: s.at.UTC(), Topics: s.cursor.topics(),
-		Away: s.intake.erasures, Newest: s.cursor.newest, Rewound: s.cursor.rewound, Backfilled: s.cursor.backfilled}
-	if old := s.cursor.beforeGap; old != nil {
-		state.Topics = old.Topics
-		state.At = old.At
-		state.Newest = old.Newest
-	}
-	counts, summary, err := s.intake.counts.Changed()
-	if err != nil {
-		return err
-	}
-	closed, periods := h.Changed()
-	state.Summary, state.History = summary, periods
-	row := state.Row()
-	if err := s.cfg.Store.Write(append(append(counts, closed...), row)); err != nil {
-		return err
-	}
-	s.complete = s.cursor.hasAll()
-	s.offsets = maps.Clone(s.cursor.next)
-	s.stateBytes = len(row.Value)
-	s.intake.erased = false
-	s.intake.counts.Saved()
-	h.Saved()
-	if err := h.ClearDropped(&s.saved.History, &state.History); err != nil {
-		return err
-	}
-	s.saved = state
 	return nil
 }

@@ -17,6 +17,7 @@ const (
 const (
 	manyUnsaved   = 5000
 	mostUnsaved   = 4 * kv.MaxUnsaved // about 40 MiB; half as many again may come while their rows are read
+	mostMeanwhile = mostUnsaved / 2   // once so many have changed during a write, the feed waits for it
 	saveManyEvery = 5 * time.Second
 )
 
@@ -92,7 +93,7 @@ func decide(s situation) (_ action, reason string) {
 }
 
 // mayReadAhead reports whether a save that is due may wait until the rows of the changed videos are read. That is most
-// of its time, and running counts go on meanwhile. A full history could not.
+// of its time, and running counts go on meanwhile.
 func (s situation) mayReadAhead() bool {
-	return s.phase == live && !s.failing && s.counts < mostUnsaved*3/2 && s.history < kv.MaxUnsaved
+	return s.phase == live && !s.failing && s.counts < mostUnsaved*3/2
 }

@@ -36,8 +36,8 @@ type savedPeriod struct {
 	Size   int   `json:"size"`
 }
 
-// Changed returns the rows that are only in memory, and a description of the history for the disk. It needs no lock,
-// since its caller is the one that changes the history.
+// Changed returns the rows that are only in memory, and a description of the history for the disk. It takes no lock,
+// so the history must not change meanwhile.
 func (h *History) Changed() ([]kv.Row, State) {
 	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.rows.dropped, Lost: h.sums.lost,
 		Site: !h.sums.unsummed, Began: h.began, Seam: h.sums.seam}

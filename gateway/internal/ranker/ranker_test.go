@@ -126,9 +126,9 @@ func TestTotalsOfASection(t *testing.T) {
 		for id, total := range map[likes.VideoID]int64{"1/saved": 5, "1/fallen": 9, "1/erased": 7, "1.": 8, "10": 8} {
 			r.setTotal(id, total)
 		}
-		rows, _, _ := r.counts.Changed()
-		r.must(r.disk.Write(rows))
-		r.counts.Saved()
+		save, _ := r.counts.BeginSave()
+		r.must(r.disk.Write(save.Rows()))
+		save.Written()
 		r.setTotal("1/fallen", 1)
 		r.setTotal("1/new", 3)
 		r.setTotal("2/new", 3)

@@ -88,10 +88,10 @@ func (s *videoSite) fill() {
 	end := dayAt(quietDays).UnixMilli()
 	s.history = s.history.Successor(s.folder, &history.State{Dropped: [...]int64{end, end, end, 0, 0}})
 	save := func() {
-		rows, _, err := s.counts.Changed()
+		changed, err := s.counts.BeginSave()
 		must(s.t, err)
-		must(s.t, s.folder.Write(rows))
-		s.counts.Saved()
+		must(s.t, s.folder.Write(changed.Rows()))
+		changed.Written()
 		s.save()
 	}
 	totals := make(map[int32]int64)

@@ -1,0 +1,3 @@
+package feed
+
+var InTurn = (*Feed).inTurn
