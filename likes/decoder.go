@@ -15,7 +15,18 @@ import (
 type Decoder struct {
 	windows [len(Windows)]struct{ start, end stamp }
 	asOf    stamp
+	running [len(Windows)]opening
 }
+
+// opening is the text of a window in running counts, up to its count. Nearly every record has the same as the one
+// before, and one comparison is much faster than one for each part.
+type opening struct {
+	text       [maxOpening]byte
+	n          int // length of text; 0 if nothing is cached
+	start, end time.Time
+}
+
+const maxOpening = len(`,"windows":{"10min":{"start":"","end":"","count":`) + 2*len(time.RFC3339Nano)
 
 // Final parses a record of an aggregations topic. It allocates only the video id, unless it
 // leaves the record to [ParseFinal].
@@ -53,21 +64,20 @@ func (d *Decoder) RunningCounts(value []byte) (RunningCounts, error) {
 	l.Video = s.video()
 	s.skip(`,"total":`)
 	l.Total = s.signed()
-	s.skip(`,"windows":{"`)
 	for i := range Windows {
-		if i > 0 {
-			s.skip(`,"`)
+		o := &d.running[i]
+		if o.n > 0 && bytes.HasPrefix(s.rest, o.text[:o.n]) {
+			s.rest = s.rest[o.n:]
+		} else {
+			d.parseOpening(&s, i)
 		}
-		w, bounds := &l.Windows[i], &d.windows[i]
-		s.skip(Windows[i].Name)
-		s.skip(`":{"start":"`)
-		w.Start = s.time(&bounds.start)
-		s.skip(`,"end":"`)
-		w.End = s.time(&bounds.end)
-		s.skip(`,"count":`)
+		w := &l.Windows[i]
+		w.Start, w.End = o.start, o.end
 		w.Count = s.unsigned()
-		w.Late = s.optional(`,"late":`)
-		w.Unlikes = s.optional(`,"unlikes":`)
+		if len(s.rest) > 0 && s.rest[0] == ',' {
+			w.Late = s.optional(`,"late":`)
+			w.Unlikes = s.optional(`,"unlikes":`)
+		}
 		s.skip(`}`)
 	}
 	s.skip(`},"as_of":"`)
@@ -77,6 +87,26 @@ func (d *Decoder) RunningCounts(value []byte) (RunningCounts, error) {
 		return ParseRunningCounts(value)
 	}
 	return l, nil
+}
+
+// parseOpening parses the opening of a window, and caches it if it has the expected form.
+func (d *Decoder) parseOpening(s *scanner, window int) {
+	o, bounds, from := &d.running[window], &d.windows[window], s.rest
+	if window == 0 {
+		s.skip(`,"windows":{"`)
+	} else {
+		s.skip(`,"`)
+	}
+	s.skip(Windows[window].Name)
+	s.skip(`":{"start":"`)
+	o.start = s.time(&bounds.start)
+	s.skip(`,"end":"`)
+	o.end = s.time(&bounds.end)
+	s.skip(`,"count":`)
+	o.n = 0
+	if !s.other {
+		o.n = copy(o.text[:], from[:len(from)-len(s.rest)])
+	}
 }
 
 // scanner reads a record from its beginning. As soon as the record differs from what an Encoder

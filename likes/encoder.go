@@ -13,6 +13,7 @@ import (
 type Encoder struct {
 	windows [len(Windows)]struct{ start, end stamp }
 	asOf    stamp
+	running [len(Windows)]opening
 }
 
 // stamp is a time and its text.
@@ -66,18 +67,8 @@ func (e *Encoder) RunningCounts(dst []byte, l *RunningCounts) []byte {
 	dst = appendString(dst, string(l.Video))
 	dst = append(dst, `,"total":`...)
 	dst = strconv.AppendInt(dst, l.Total, 10)
-	dst = append(dst, `,"windows":{`...)
-	for i, w := range Windows {
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		dst = append(dst, '"')
-		dst = append(dst, w.Name...)
-		dst = append(dst, `":{"start":"`...)
-		dst = e.windows[i].start.append(dst, l.Windows[i].Start)
-		dst = append(dst, `","end":"`...)
-		dst = e.windows[i].end.append(dst, l.Windows[i].End)
-		dst = append(dst, `","count":`...)
+	for i := range Windows {
+		dst = e.appendOpening(dst, i, &l.Windows[i])
 		dst = strconv.AppendUint(dst, l.Windows[i].Count, 10)
 		if late := l.Windows[i].Late; late > 0 {
 			dst = strconv.AppendUint(append(dst, `,"late":`...), late, 10)
@@ -87,6 +78,30 @@ func (e *Encoder) RunningCounts(dst []byte, l *RunningCounts) []byte {
 	dst = append(dst, `},"as_of":"`...)
 	dst = e.asOf.append(dst, l.AsOf)
 	return append(dst, `"}`...)
+}
+
+// appendOpening appends the [opening] of a window.
+func (e *Encoder) appendOpening(dst []byte, window int, w *WindowCount) []byte {
+	o := &e.running[window]
+	if o.n > 0 && o.start == w.Start && o.end == w.End {
+		return append(dst, o.text[:o.n]...)
+	}
+	from := len(dst)
+	if window == 0 {
+		dst = append(dst, `,"windows":{"`...)
+	} else {
+		dst = append(dst, `,"`...)
+	}
+	dst = append(dst, Windows[window].Name...)
+	dst = append(dst, `":{"start":"`...)
+	dst = e.windows[window].start.append(dst, w.Start)
+	dst = append(dst, `","end":"`...)
+	dst = e.windows[window].end.append(dst, w.End)
+	dst = append(dst, `","count":`...)
+	if text := dst[from:]; len(text) <= len(o.text) {
+		o.start, o.end, o.n = w.Start, w.End, copy(o.text[:], text)
+	}
+	return dst
 }
 
 // appendUnlikes appends the member "unlikes" with the value n, unless n is 0.
