@@ -64,12 +64,13 @@ type Reader struct {
 // looks up the partitions' leaders in advance. Otherwise, the client would look them up when a task
 // first subscribes to a topic. If any subscription changed during that lookup, the client would
 // wait a second before it repeated the lookup, and the task would be delayed.
-func newReader(single *kgo.Client, memory *Memory, cfg *Config, topics []string) (*Reader, error) {
+func newReader(single *kgo.Client, memory *Memory, cfg *Config, topics []string, more ...kgo.Opt) (*Reader, error) {
 	none := make(map[string]map[int32]kgo.Offset, len(topics)) // tasks add their partitions as they start
 	for _, topic := range topics {
 		none[topic] = nil
 	}
 	m, opts := cfg.Sizes, append(cfg.ClientOptions("reader"), recordbatch.StopAtReserved(single)...)
+	opts = append(opts, more...)
 	cl, err := kclient.New(append(opts,
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
@@ -169,8 +170,9 @@ func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) {
 			f.Err = nil
 		}
 		if !unreadable(f.Err) {
+			farBehind := sub.farBehind(&p.FetchPartition) // first, since the task may recycle the records
 			sub.push(f)
-			if sub.farBehind(&p.FetchPartition) {
+			if farBehind {
 				r.startAround(ctx, sub, sub.readBacklog)
 			}
 			return

@@ -26,7 +26,8 @@ type Subscription struct {
 	around bool
 	// activeAt is when the task last took or processed records, or asked for single requests. Only the task uses it.
 	activeAt time.Time
-	lent     loan.Book // the records that the task took last, if the subscription is brief
+	lent     loan.Book     // the records that the task took last, if the subscription is brief
+	spent    []*kgo.Record // their originals; only the task uses them
 
 	mu      sync.Mutex // guards the fields below; never held together with the reader's mu
 	queue   []Fetched
@@ -103,8 +104,12 @@ func wake(c chan<- struct{}) {
 // It also releases the memory of the previous fetch, as [Subscription.Processed] does.
 func (s *Subscription) Take() Fetched {
 	s.lent.End()
+	for _, r := range s.spent {
+		r.Recycle() // does nothing unless the record is from a recordPool
+	}
 	f := s.take()
 	if s.brief {
+		s.spent = f.Records
 		f.Records = loan.Structs(&s.lent, f.Records)
 	}
 	return f
