@@ -40,6 +40,7 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 	if len(picked) == 0 {
 		return nil, nil
 	}
+	c.videos.prefetch(picked) // or the sort would wait for one cache miss at a time
 	slices.SortFunc(picked, func(a, b *tally) int { return cmp.Compare(a.id(), b.id()) })
 	states, err := c.lookUp(published, picked)
 	if err != nil {
