@@ -163,6 +163,7 @@ func (f *Follower) enter(key roomKey) *seat {
 		r = &room{key: key}
 		r.total.Store(unread)
 		f.hub.rooms[key] = r
+		f.hub.countRoom(key, 1)
 	}
 	s := &seat{follower: f, room: r}
 	r.add(s)
@@ -176,5 +177,6 @@ func (f *Follower) exit(s *seat) {
 	r.remove(s)
 	if len(r.seats) == 0 {
 		delete(f.hub.rooms, r.key)
+		f.hub.countRoom(r.key, -1)
 	}
 }

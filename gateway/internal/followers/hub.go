@@ -41,6 +41,7 @@ type Hub struct {
 
 	mu       sync.Mutex // guards what follows, and the rooms
 	rooms    map[roomKey]*room
+	followed map[likes.VideoID]int // how many rooms each video has, if any
 	schedule schedule
 }
 
@@ -53,6 +54,7 @@ func NewHub(eventNames [len(likes.Windows)]string) *Hub {
 		work:       make(chan struct{}, max(1, cpus-1)),
 		turn:       make(chan struct{}, max(1, cpus/2)),
 		rooms:      make(map[roomKey]*room),
+		followed:   make(map[likes.VideoID]int),
 	}
 }
 
@@ -178,7 +180,7 @@ func (h *Hub) StateChanged() {
 func (h *Hub) Follows(id likes.VideoID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.rooms[roomKey{totals, string(id)}] != nil || h.rooms[roomKey{videoCounts, string(id)}] != nil
+	return h.followed[id] > 0
 }
 
 // Running implements feed.Audience.
@@ -245,13 +247,19 @@ func (h *Hub) Ready() bool {
 func (h *Hub) Videos() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	n := 0
-	for key := range h.rooms {
-		if key.kind == videoCounts || key.kind == totals && h.rooms[roomKey{videoCounts, key.name}] == nil {
-			n++
-		}
+	return len(h.followed)
+}
+
+// countRoom adds 1 or -1 to the rooms of a video, if the room is a video's. The caller holds mu.
+func (h *Hub) countRoom(key roomKey, change int) {
+	if key.kind != videoCounts && key.kind != totals {
+		return
 	}
-	return n
+	id := likes.VideoID(key.name)
+	h.followed[id] += change
+	if h.followed[id] == 0 {
+		delete(h.followed, id)
+	}
 }
 
 // Sent returns the number of changes that followers have been sent.
