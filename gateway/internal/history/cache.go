@@ -30,6 +30,7 @@ type cache struct {
 type videoRows struct {
 	size     int // estimated bytes of these rows, including those in the store
 	inMemory map[likes.VideoID][]byte
+	roomy    bool   // inMemory has kept its room through the last save
 	version  uint64 // that of the cache, at the last change of these rows
 	// lastID is an upper bound of the ids that have a row, so a greater id needs no lookup in the store. A backfill
 	// adds videos in ascending order, which spares it most reads.
@@ -55,10 +56,9 @@ func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
 		// The video is new in this period, so the Bloom filter lacks it. The next erasure makes a new one.
 		r.ids = nil
 	}
-	if _, is := r.inMemory[id]; !is {
-		c.unsaved++
-	}
+	c.unsaved -= len(r.inMemory)
 	r.inMemory[id] = after
+	c.unsaved += len(r.inMemory)
 	if id == Site {
 		r.site = after
 	}
@@ -103,8 +103,13 @@ func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {
 // markSaved drops all rows from memory, since the disk has them.
 func (c *cache) markSaved() {
 	for _, r := range c.periods {
+		// During a large window, the map would only grow again. It is freed by the first save that finds it unused.
 		if len(r.inMemory) > 0 {
+			clear(r.inMemory)
+			r.roomy = true
+		} else if r.roomy {
 			r.inMemory = make(map[likes.VideoID][]byte)
+			r.roomy = false
 		}
 	}
 	c.unsaved = 0

@@ -23,8 +23,12 @@ type period struct {
 const siteLevel = 0x80
 
 // prefix returns what the keys of all videos in a period begin with, so that their rows can be deleted as one range.
-func (p period) prefix() []byte {
-	return binary.BigEndian.AppendUint64([]byte{kv.HistoryKey, byte(p.level)}, uint64(p.number))
+func (p period) prefix() []byte { return p.appendPrefix(make([]byte, 0, prefixBytes)) }
+
+const prefixBytes = 2 + 8
+
+func (p period) appendPrefix(dst []byte) []byte {
+	return binary.BigEndian.AppendUint64(append(dst, kv.HistoryKey, byte(p.level)), uint64(p.number))
 }
 
 // key returns the key of a row in a store.
@@ -32,7 +36,7 @@ func (p period) key(id likes.VideoID) []byte {
 	if id == Site {
 		p.level += siteLevel
 	}
-	return append(p.prefix(), id...)
+	return append(p.appendPrefix(make([]byte, 0, prefixBytes+len(id))), id...)
 }
 
 // bytesPerRow is the measured memory that a row takes in addition to its counts. A test checks this number.

@@ -44,18 +44,34 @@ func (h *History) Changed() ([]kv.Row, State) {
 	if h.rows.keepsSiteHours {
 		s.SiteHours = new(h.sums.siteHours)
 	}
-	all := make([]kv.Row, 0, h.rows.unsaved)
+	var changed []period
 	for p, r := range h.rows.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.level, p.number, r.size})
-		for id, row := range r.inMemory {
-			all = append(all, kv.Row{Key: p.key(id), Value: row})
+		if len(r.inMemory) > 0 {
+			changed = append(changed, p)
 		}
 	}
-	slices.SortFunc(all, func(a, b kv.Row) int { return bytes.Compare(a.Key, b.Key) }) // which are cheaper to write
-
 	slices.SortFunc(s.Periods, func(a, b savedPeriod) int { // so that the list compresses well
 		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(a.Number, b.Number))
 	})
+
+	// Rows are cheaper to write in the order of their keys.
+	slices.SortFunc(changed, func(a, b period) int { return bytes.Compare(a.prefix(), b.prefix()) })
+	all := make([]kv.Row, 0, h.rows.unsaved)
+	var site []kv.Row
+	for _, p := range changed {
+		rows := h.rows.periods[p].inMemory
+		ids := slices.AppendSeq(make([]likes.VideoID, 0, len(rows)), maps.Keys(rows))
+		slices.Sort(ids)
+		for _, id := range ids {
+			if row := (kv.Row{Key: p.key(id), Value: rows[id]}); id == Site {
+				site = append(site, row)
+			} else {
+				all = append(all, row)
+			}
+		}
+	}
+	all = append(all, site...)
 	return all, s
 }
 
