@@ -78,7 +78,9 @@ func (a *allTime) place(id likes.VideoID, total int64) {
 	if listed && before == total {
 		return
 	}
-	delete(a.totals, id)
+	if listed {
+		delete(a.totals, id)
+	}
 	if a.Insert(byTotal(id, total)) { // first, so that the last video can rise without leaving the list
 		a.totals[id] = total
 	}

@@ -38,6 +38,7 @@ type table struct {
 	ahead      *readAhead   // nil unless one has begun
 	lastAhead  int          // the videos of the last readAhead since a save began
 	generation uint16       // counts the saves that have begun; it may wrap, since only one is under way at a time
+	loaded     int64        // keeps the compiler from removing the loads of [Counts.Prefetch]
 	videos     atomic.Int64 // those that have counts; a new one may be missing while its values are partial
 	attached   atomic.Bool  // the rows on the disk belong to this table; until then, they are ignored
 	// written is a Bloom filter of all videos that the store may have. It is set only while

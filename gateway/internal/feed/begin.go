@@ -42,11 +42,15 @@ func (f *Feed) adopt(ctx context.Context, facts *resume.Facts, compare comparer)
 	return f.upkeep()
 }
 
+// completeAfter is how long the rows of a few changed videos may stay unread.
+const completeAfter = 10 * time.Second
+
 // upkeep does the rare work that needs many reads, if any is due.
 func (f *Feed) upkeep() error {
 	// Usually the next save reads the rows of the changed videos. Without saves, the number of videos would stand
 	// still, and changes would pile up behind a row that cannot be read.
-	if f.saver.failing() || time.Since(f.saver.at) > 2*saveManyEvery {
+	resting := time.Since(f.saver.at) > completeAfter && f.Counts().Unsaved() < manyUnsaved
+	if f.saver.failing() || resting {
 		if err := f.Counts().Complete(); err != nil {
 			f.saver.saveIfDue() // only a write opens a closed store again, and raises the alert
 			return err

@@ -44,6 +44,15 @@ const (
 	sparesHistory // overrides toHistory, and holds for tombstones too
 )
 
+// prefetch makes taking up to counts.MostPrefetched records quicker. The key of a count is its video.
+func (in *intake) prefetch(records []*kgo.Record) {
+	var ids [counts.MostPrefetched][]byte
+	for i, r := range records {
+		ids[i] = r.Key
+	}
+	in.counts.Prefetch(ids[:len(records)])
+}
+
 // take stores the counts of one record.
 func (in *intake) take(r *kgo.Record, u uses) error {
 	if r.Attrs.IsControl() {

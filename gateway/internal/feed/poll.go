@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/internal/kafka/kclient"
 )
 
@@ -16,6 +18,8 @@ import (
 // between the reads of running counts. The backfill gets what they leave of a turn.
 const (
 	turn = 10 * time.Millisecond // final counts get one after each read, even if running counts never pause
+	// After a turn, the CPU is left to others for 1/restShare of its time.
+	restShare = 4
 	// While the backlog has this many records, further final counts wait in Kafka.
 	fullBacklog = 20_000
 )
@@ -153,7 +157,7 @@ func (s *session) takeTurn() (err error) {
 	}
 	s.passOn()
 	if s.hasBacklog() {
-		s.restUntil = time.Now().Add(time.Since(began))
+		s.restUntil = time.Now().Add(time.Since(began) / restShare)
 	}
 	return err
 }
@@ -180,9 +184,12 @@ func (f *Feed) take(b batch) error {
 		}
 	}
 	f.intake.now = time.Now()
-	for _, r := range b.records {
-		if err := f.intake.take(r, f.cursor.usesOf(r, u)); err != nil {
-			return err
+	for records := range slices.Chunk(b.records, counts.MostPrefetched) {
+		f.intake.prefetch(records)
+		for _, r := range records {
+			if err := f.intake.take(r, f.cursor.usesOf(r, u)); err != nil {
+				return err
+			}
 		}
 	}
 	f.cursor.advance(b, u&toHistory != 0)

@@ -48,10 +48,10 @@ type saver struct {
 	holds holding
 	copy  copyState
 	saved resume.State // what the disk has
-	at    time.Time    // of the last attempt
+	at    time.Time    // of the last attempt to save the counts
 
 	// These describe the last save.
-	complete   bool // it lacked no old record
+	complete   bool // it lacked no old record, and is the one in the field saved
 	offsets    kclient.Offsets
 	stateBytes int
 
@@ -139,6 +139,8 @@ func (s *saver) beginIfDue() {
 			s.cfg.Log.Debug("saving counts", "why", reason)
 			s.beginSave(func() {})
 		}
+	case doSaveHistory:
+		s.beginHistorySave()
 	case doProbe:
 		s.beginProbe()
 	case doWait:

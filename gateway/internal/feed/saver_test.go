@@ -59,7 +59,7 @@ func (m *model) at(minutes int) time.Time {
 
 func (m *model) produce(r *kgo.Record) {
 	end := kclient.PartitionIn(r.Topic, 0)
-	r.Offset = m.ends[end]
+	r.Offset, r.Timestamp = m.ends[end], time.Now()
 	m.ends[end]++
 	m.logs[r.Topic] = append(m.logs[r.Topic], r)
 	m.memory.Take(r)
@@ -230,9 +230,16 @@ func TestStoreAgainstMemory(t *testing.T) {
 					m.publish()
 				}
 			},
-			"save":  func() { m.stored.saver.save() },
-			"flush": func() { m.disk.Before = nil },
-			"full":  func() { m.disk.Full = !m.disk.Full },
+			"save": func() { m.stored.saver.save() },
+			"save the history": func() {
+				if s := &m.stored.saver; !s.situation().urgent && !s.failing() {
+					s.beginHistorySave()
+					s.await()
+				}
+			},
+			"go live": m.catchUp,
+			"flush":   func() { m.disk.Before = nil },
+			"full":    func() { m.disk.Full = !m.disk.Full },
 		}
 		names := slices.Sorted(maps.Keys(steps))
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {

@@ -18,7 +18,9 @@ const (
 	manyUnsaved   = 5000
 	mostUnsaved   = 4 * kv.MaxUnsaved // about 40 MiB; half as many again may come while their rows are read
 	mostMeanwhile = mostUnsaved / 2   // once so many have changed during a write, the feed waits for it
-	saveManyEvery = 5 * time.Second
+	// saveManyEvery loses little in a crash, since the store itself flushes only once a minute.
+	saveManyEvery = 20 * time.Second
+	saveManySoon  = 5 * time.Second // if the changes are urgent
 )
 
 // Each save writes the whole state, which lists all periods of the history, and so grows for years on a quiet site. So
@@ -32,9 +34,10 @@ const (
 type action string
 
 const (
-	doSave  action = "save"
-	doProbe action = "probe" // find out whether the disk still takes writes
-	doWait  action = "wait"
+	doSave        action = "save"
+	doSaveHistory action = "save the history" // and leave the changed counts in memory
+	doProbe       action = "probe"            // find out whether the disk still takes writes
+	doWait        action = "wait"
 )
 
 // situation is all that decides when a feed saves.
@@ -66,8 +69,13 @@ func decide(s situation) (_ action, reason string) {
 		pause, reason = saveAgain, "the disk has failed"
 	case s.phase == waiting:
 		reason = "reading has not begun"
+	case busy && !s.urgent && s.history >= kv.MaxUnsaved && s.counts < mostUnsaved && s.sinceSave < saveManyEvery:
+		// A large window fills the history's memory many times, and the same videos would be written each time.
+		return doSaveHistory, "the history's unsaved rows fill their memory"
 	case s.counts >= mostUnsaved || !busy && s.counts >= kv.MaxUnsaved || s.history >= kv.MaxUnsaved:
 		pause, reason = 0, "the unsaved rows fill their memory"
+	case busy && s.urgent:
+		pause, reason = saveManySoon, "many videos have changed, and should not wait"
 	case busy:
 		pause, reason = saveManyEvery, "many videos have changed"
 	case s.urgent || s.counts+s.history >= manyUnsaved:

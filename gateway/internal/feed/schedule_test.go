@@ -21,9 +21,9 @@ func TestDecide(t *testing.T) {
 		{"an erasure", situation{urgent: true, stateBytes: 9 << 20}, time.Second, "not wait"},
 		{"a large window", situation{counts: 1, history: 4999, stateBytes: 9 << 20}, time.Second, "not wait"},
 		{"many videos", situation{counts: 5000, urgent: true}, 5 * time.Second, "many"},
-		{"very many videos", situation{counts: 79_999}, 5 * time.Second, "many"},
+		{"very many videos", situation{counts: 79_999}, 20 * time.Second, "many"},
 		{"too many videos", situation{counts: 80_000}, 0, "memory"},
-		{"a full history", situation{counts: 5000, history: 20_000}, 0, "memory"},
+		{"a full history", situation{counts: 4999, history: 20_000}, 0, "memory"},
 		{"a failing disk", situation{counts: 80_000, failing: true}, 10 * time.Second, "failed"},
 		{"a failing disk without changes", situation{failing: true}, 10 * time.Second, "failed"},
 	} {
@@ -48,11 +48,14 @@ func TestDecide(t *testing.T) {
 		"idle, and just saved":  {situation{phase: live, holds: everything, sinceSave: 9 * time.Second, sinceProbe: year}, doWait},
 		"resting": {situation{phase: live, holds: everything, counts: 1, stateBytes: 1 << 20,
 			sinceSave: time.Minute, sinceProbe: 10 * time.Second}, doProbe},
-		"filling":                        {situation{phase: filling, holds: everything, urgent: true, counts: 19_999}, doWait},
-		"filling its memory":             {situation{phase: filling, holds: everything, urgent: true, counts: 20_000}, doSave},
-		"without a disk":                 {situation{phase: live, counts: 80_000, sinceSave: year, sinceProbe: year}, doWait},
-		"before Kafka answers":           {situation{phase: waiting, sinceSave: year, sinceProbe: time.Second}, doProbe},
-		"before Kafka, on a failed disk": {situation{phase: waiting, failing: true, sinceSave: year, sinceProbe: time.Second}, doWait},
+		"a large window":                   {situation{phase: live, holds: everything, counts: 5000, history: 20_000}, doSaveHistory},
+		"a large window, after an erasure": {situation{phase: live, holds: everything, counts: 5000, history: 20_000, urgent: true}, doSave},
+		"a large window, for long":         {situation{phase: live, holds: everything, counts: 5000, history: 20_000, sinceSave: 20 * time.Second}, doSave},
+		"filling":                          {situation{phase: filling, holds: everything, urgent: true, counts: 19_999}, doWait},
+		"filling its memory":               {situation{phase: filling, holds: everything, urgent: true, counts: 20_000}, doSave},
+		"without a disk":                   {situation{phase: live, counts: 80_000, sinceSave: year, sinceProbe: year}, doWait},
+		"before Kafka answers":             {situation{phase: waiting, sinceSave: year, sinceProbe: time.Second}, doProbe},
+		"before Kafka, on a failed disk":   {situation{phase: waiting, failing: true, sinceSave: year, sinceProbe: time.Second}, doWait},
 	} {
 		if got, reason := decide(tc.situation); got != tc.want {
 			t.Errorf("%s: %s, since %s; want to %s", name, got, reason, tc.want)

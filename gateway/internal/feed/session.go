@@ -37,7 +37,7 @@ type session struct {
 
 	finals    backlog
 	paused    bool      // the client fetches no final counts
-	restUntil time.Time // after a turn, the CPU is left to others for as long as the turn has taken
+	restUntil time.Time // no turn begins before then
 	pastTurn  time.Time // when package past last had a turn
 
 	emptied chan kclient.Offsets // from watchTopics

@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
-	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/resume"
-	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 )
 
@@ -72,41 +70,10 @@ func (s *saver) beginSave(ended func()) {
 		s.report(err)
 		ended()
 	}
-	snap, err := s.snapshot()
+	changed, err := s.takeCounts()
 	if err != nil {
 		end(err)
 		return
-	}
-	s.begin(func() error { return snap.write(s.cfg.Store) }, func(err error) {
-		s.noteResult(snap, err)
-		end(err)
-	})
-}
-
-// snapshot is what a save writes. It shares nothing with the feed but the history.
-type snapshot struct {
-	counts  *counts.Save
-	history *history.History
-	state   resume.State
-	before  history.State // what the disk has
-
-	offsets  kclient.Offsets
-	complete bool // as in saver
-	erased   bool // as in intake
-
-	// The write sets these.
-	written    bool
-	stateBytes int
-}
-
-// snapshot makes the disk ready for a write, and returns what to write.
-func (s *saver) snapshot() (*snapshot, error) {
-	if err := s.prepare(); err != nil {
-		return nil, err
-	}
-	changed, err := s.intake.counts.BeginSave()
-	if err != nil {
-		return nil, err
 	}
 	state := resume.State{Format: resume.Format, Pane: s.cfg.Pane, At: s.at.UTC(), Topics: s.cursor.topics(),
 		Summary: changed.Summary, Away: maps.Clone(s.intake.erasures), Newest: s.cursor.newest,
@@ -116,38 +83,69 @@ func (s *saver) snapshot() (*snapshot, error) {
 		state.At = old.At
 		state.Newest = old.Newest
 	}
-	snap := &snapshot{counts: changed, history: s.intake.history.Load(), state: state, before: s.saved.History,
-		offsets: maps.Clone(s.cursor.next), complete: s.cursor.hasAll(), erased: s.intake.erased}
+	offsets, complete, erased := maps.Clone(s.cursor.next), s.cursor.hasAll(), s.intake.erased
 	s.intake.erased = false
-	return snap, nil
+	s.beginWrite(state, changed, func(written bool, err error) {
+		if written {
+			s.offsets = offsets
+			s.complete = complete && err == nil
+		} else {
+			changed.Failed()
+			s.intake.erased = s.intake.erased || erased
+		}
+		end(err)
+	})
 }
 
-// write encodes the rows, and writes them at once.
-func (snap *snapshot) write(disk kv.Store) error {
-	closed, periods := snap.history.Changed()
-	snap.state.History = periods
-	row := snap.state.Row()
-	if err := disk.Write(slices.Concat([]kv.Row{row}, closed, snap.counts.Rows())); err != nil {
-		return err
+// takeCounts makes the disk ready for a write, and returns the counts to write.
+func (s *saver) takeCounts() (*counts.Save, error) {
+	if err := s.prepare(); err != nil {
+		return nil, err
 	}
-	snap.written = true
-	snap.stateBytes = len(row.Value)
-	snap.counts.Written()
-	return snap.history.ClearDropped(&snap.before, &snap.state.History)
+	return s.intake.counts.BeginSave()
 }
 
-// noteResult notes what the disk has after a write. What it has refused stays in memory for the next save.
-func (s *saver) noteResult(snap *snapshot, err error) {
-	if !snap.written {
-		snap.counts.Failed()
-		s.intake.erased = s.intake.erased || snap.erased
-		return
+// beginHistorySave begins to write the history alone. The disk keeps the counts and the offsets of the last save, so
+// after a crash the history takes some final counts again, which changes nothing. The situation must not be urgent.
+func (s *saver) beginHistorySave() {
+	state := s.saved
+	state.At = time.Now().UTC()
+	state.Rewound = s.cursor.rewound
+	state.Backfilled = s.cursor.backfilled
+	s.beginWrite(state, nil, func(_ bool, err error) { s.report(err) })
+}
+
+// beginWrite begins to encode and write the history's changes, with a state that lacks only the history's part, and
+// with counts, which may be nil. The state must share nothing that the feed changes. The write can fail after the rows
+// are written.
+func (s *saver) beginWrite(state resume.State, changed *counts.Save, end func(written bool, err error)) {
+	h, before := s.intake.history.Load(), s.saved.History
+	var row kv.Row
+	written := false
+	work := func() error {
+		var closed, newest []kv.Row
+		closed, state.History = h.Changed()
+		row = state.Row()
+		if changed != nil {
+			newest = changed.Rows()
+		}
+		if err := s.cfg.Store.Write(slices.Concat([]kv.Row{row}, closed, newest)); err != nil {
+			return err
+		}
+		written = true
+		if changed != nil {
+			changed.Written()
+		}
+		return h.ClearDropped(&before, &state.History)
 	}
-	snap.history.Saved()
-	s.complete = snap.complete
-	s.offsets = snap.offsets
-	s.stateBytes = snap.stateBytes
-	if err == nil { // or else the next save clears the dropped periods
-		s.saved = snap.state
-	}
+	s.begin(work, func(err error) {
+		if written {
+			h.Saved()
+			s.stateBytes = len(row.Value)
+		}
+		if err == nil { // or else the next save clears the dropped periods
+			s.saved = state
+		}
+		end(written, err)
+	})
 }
