@@ -104,7 +104,7 @@ func (c *Counts) None(id likes.VideoID, at time.Time) likes.RunningCounts {
 // If the argument 'running' is true, erase also deletes the running counts.
 func (v *values) erase(until time.Time, running bool) {
 	if running {
-		left := values{finals: v.finals, changed: v.changed, generation: v.generation}
+		left := values{id: v.id, finals: v.finals, changed: v.changed, generation: v.generation}
 		if v.rare != nil {
 			left.rare = &rare{finalUnlikes: v.rare.finalUnlikes}
 		}

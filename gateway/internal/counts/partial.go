@@ -44,9 +44,10 @@ func (t *table) completeEach(videos []unsavedVideo) (int, error) {
 		get = kv.Store.GetNext
 	}
 	for i, v := range videos {
-		v.shard.mu.Lock()
+		s := t.shard(v.hash)
+		s.mu.Lock()
 		err := t.complete(v.id, v.values, get)
-		v.shard.mu.Unlock()
+		s.mu.Unlock()
 		if err != nil {
 			return i, err
 		}

@@ -1,10 +1,6 @@
 package counts
 
-import (
-	"hash/maphash"
-
-	"distributed-counter/likes"
-)
+import "hash/maphash"
 
 // MostPrefetched is how many videos [Counts.Prefetch] takes at a time.
 const MostPrefetched = 32
@@ -12,33 +8,41 @@ const MostPrefetched = 32
 // Prefetch loads into the CPU's cache what the next changes of up to MostPrefetched videos will need. It changes no
 // count.
 //
-// With many videos, a look-up waits for several cache misses in a row, and the locks around a change keep the CPU from
-// overlapping them with those of the next. So Prefetch takes all locks first, and then does nothing but look-ups.
+// With many videos, a change waits for three cache misses in a row: its slot, its values and their id. Prefetch takes
+// each of these steps for all videos at once, so that the CPU can overlap them.
 func (c *Counts) Prefetch(ids [][]byte) {
 	t := c.values
-	var locked [MostPrefetched]*shard
-	for i, id := range ids {
-		locked[i] = t.shard(maphash.Bytes(t.seed, id))
+	type video struct {
+		hash   uint64
+		shard  *shard
+		values *values
 	}
-	for i, s := range locked[:len(ids)] {
-		if !s.mu.TryLock() { // a reader has it, or an earlier id
-			locked[i] = nil
+	group := make([]video, 0, MostPrefetched)
+	for _, id := range ids {
+		hash := maphash.Bytes(t.seed, id)
+		if s := t.shard(hash); s.mu.TryLock() { // or else a reader has it, or an earlier id
+			group = append(group, video{hash: hash, shard: s})
 		}
 	}
-	var found [MostPrefetched]*values
-	for i, s := range locked[:len(ids)] {
-		if s != nil {
-			found[i] = s.videos[likes.VideoID(ids[i])]
+	sum := int64(0)
+	for _, g := range group {
+		sum += int64(g.shard.slots[g.shard.home(g.hash)].hash)
+	}
+	for i, g := range group {
+		group[i].values = g.shard.guess(g.hash)
+	}
+	for _, g := range group {
+		if v := g.values; v != nil { // a field of each cache line
+			sum += int64(len(v.id)) + v.running[1].end + v.finals[0].total + v.finals[2].start + int64(v.generation)
 		}
 	}
-	for _, v := range found[:len(ids)] {
-		if v != nil { // one field of each cache line
-			t.loaded += v.total + v.running[2].start + v.finals[1].start + int64(v.generation)
+	for _, g := range group {
+		if v := g.values; v != nil && v.id != "" {
+			sum += int64(v.id[0]) + int64(v.id[len(v.id)-1])
 		}
 	}
-	for _, s := range locked[:len(ids)] {
-		if s != nil {
-			s.mu.Unlock()
-		}
+	for _, g := range group {
+		g.shard.mu.Unlock()
 	}
+	t.loaded = sum
 }

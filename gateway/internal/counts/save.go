@@ -71,17 +71,18 @@ func (s *Save) Written() {
 	s.table.attached.Store(true)
 	flood := len(s.videos) >= kv.MaxUnsaved/2
 	for _, v := range s.videos {
-		v.shard.mu.Lock()
+		in := s.table.shard(v.hash)
+		in.mu.Lock()
 		switch {
 		case v.replaced:
 		case flood && !v.reused:
-			delete(v.shard.videos, v.id)
+			in.remove(v.hash, v.id)
 		default:
 			v.changed = false
-			v.shard.copies++
-			v.shard.trim(s.table.mostCopies)
+			in.copies++
+			in.trim(s.table.mostCopies)
 		}
-		v.shard.mu.Unlock()
+		in.mu.Unlock()
 	}
 }
 

@@ -3,7 +3,6 @@ package counts
 import (
 	"hash/maphash"
 	"strings"
-	"sync"
 	"sync/atomic"
 
 	"distributed-counter/internal/kv"
@@ -48,15 +47,9 @@ type table struct {
 }
 
 type unsavedVideo struct {
-	id    likes.VideoID
-	shard *shard
+	id   likes.VideoID // as in the values; sorting by it would wait for their memory
+	hash uint64
 	*values
-}
-
-type shard struct {
-	mu     sync.Mutex // guards the rest, and orders the calls to the audience about each video
-	videos map[likes.VideoID]*values
-	copies int // how many of the videos equal their rows in the store
 }
 
 func newTable(disk kv.Store) *table {
@@ -70,32 +63,18 @@ func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, st
 
 func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
 
-// trim drops copies until the shard has at most so many. They are chosen by chance: a popular video is soon back.
-func (s *shard) trim(most int) {
-	if s.copies <= most {
-		return
-	}
-	for id, v := range s.videos {
-		if !v.changed {
-			delete(s.videos, id)
-			s.copies--
-		}
-		if s.copies <= most {
-			return
-		}
-	}
-}
-
 // getter is the method Get or GetNext of a store.
 type getter func(kv.Store, []byte) ([]byte, error)
 
 // view calls the function 'use' with the values of a video. If they cannot be read, view returns an error.
 // The function 'get' reads a row that is not in memory.
 func (t *table) view(id likes.VideoID, get getter, use func(*values)) error {
-	s := t.shard(t.hash(id))
+	hash := t.hash(id)
+	s := t.shard(hash)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, inMemory := s.videos[id]
+	v := s.find(hash, id)
+	inMemory := v != nil
 	if !inMemory {
 		v = &values{partial: t.attached.Load()}
 	}
@@ -105,7 +84,8 @@ func (t *table) view(id likes.VideoID, get getter, use func(*values)) error {
 	}
 	if !inMemory && t.disk != nil {
 		s.trim(t.mostCopies - 1)
-		s.videos[likes.VideoID(strings.Clone(string(id)))] = v // the id may be a part of a long request
+		v.id = likes.VideoID(strings.Clone(string(id))) // the id may be a part of a long request
+		s.put(hash, v)
 		s.copies++
 	}
 	use(v)
@@ -115,11 +95,12 @@ func (t *table) view(id likes.VideoID, get getter, use func(*values)) error {
 // viewNext is like [table.view], for a caller that goes through many videos in the order of their ids. It keeps no
 // copy, which would only push out a popular video.
 func (t *table) viewNext(id likes.VideoID, use func(*values)) error {
-	s := t.shard(t.hash(id))
+	hash := t.hash(id)
+	s := t.shard(hash)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, inMemory := s.videos[id]
-	if !inMemory {
+	v := s.find(hash, id)
+	if v == nil {
 		v = &values{partial: t.attached.Load()}
 	}
 	if err := t.complete(id, v, kv.Store.GetNext); err != nil {
@@ -139,12 +120,14 @@ func (t *table) hold(id likes.VideoID, f func()) {
 
 // change applies a function to the values of a video, and keeps the result. The values may be partial.
 func (t *table) change(id likes.VideoID, by func(*values)) {
-	s := t.shard(t.hash(id))
+	hash := t.hash(id)
+	s := t.shard(hash)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, inMemory := s.videos[id]
+	v := s.find(hash, id)
+	inMemory := v != nil
 	if !inMemory {
-		v = &values{partial: t.attached.Load() && (t.written == nil || t.written.TestString(string(id)))}
+		v = &values{id: id, partial: t.attached.Load() && (t.written == nil || t.written.TestString(string(id)))}
 	}
 	wasCopy := inMemory && !v.changed
 	beingSaved := v.changed && v.generation != t.generation
@@ -162,15 +145,15 @@ func (t *table) change(id likes.VideoID, by func(*values)) {
 		t.videos.Add(-1)
 	}
 	if !inMemory || beingSaved {
-		s.videos[id] = v
+		s.put(hash, v)
 	}
 	switch {
 	case t.disk == nil && v.empty():
-		delete(s.videos, id)
+		s.remove(hash, id)
 	case t.disk != nil && !v.changed:
 		v.changed = true
 		v.generation = t.generation
-		t.unsaved = append(t.unsaved, unsavedVideo{id, s, v})
+		t.unsaved = append(t.unsaved, unsavedVideo{v.id, hash, v})
 		if wasCopy {
 			s.copies--
 		}
@@ -213,12 +196,12 @@ func (t *table) eachTotal(prefix string, use func(likes.VideoID, int64)) error {
 func (s *shard) eachWithPrefix(prefix string, use func(likes.VideoID, *values)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.videos) == s.copies {
+	if s.used == s.copies {
 		return
 	}
-	for id, v := range s.videos {
-		if strings.HasPrefix(string(id), prefix) {
-			use(id, v)
+	for v := range s.all() {
+		if strings.HasPrefix(string(v.id), prefix) {
+			use(v.id, v)
 		}
 	}
 }
@@ -229,7 +212,7 @@ func (t *table) clear() {
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()
-		s.videos, s.copies = make(map[likes.VideoID]*values), 0
+		s.reset()
 		s.mu.Unlock()
 	}
 	t.unsaved, t.whole, t.lastAhead = nil, 0, 0

@@ -227,7 +227,7 @@ func TestCopiesFollowTheStore(t *testing.T) {
 		t.Helper()
 		inMemory := 0
 		for i := range f.values.shards {
-			inMemory += len(f.values.shards[i].videos)
+			inMemory += f.values.shards[i].used
 		}
 		if most := copiesBytes / bytesPerCopy; inMemory > most || inMemory < most*9/10 {
 			t.Errorf("%d videos stay in memory after %s, want nearly %d", inMemory, after, most)

@@ -50,8 +50,9 @@ func empty(window int, now time.Time, pane time.Duration) likes.WindowCount {
 	return likes.WindowCount{Start: first.Start(pane), End: (first + likes.Pane(w.Panes)).Start(pane)}
 }
 
-// values is a Video packed into 224 bytes. Times are milliseconds since the epoch.
+// values is a Video packed into 240 bytes. Times are milliseconds since the epoch.
 type values struct {
+	id      likes.VideoID // empty unless they are in a table
 	total   int64
 	asOf    int64 // nanoseconds since the epoch; 0 for none
 	running [len(likes.Windows)]running
