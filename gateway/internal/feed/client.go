@@ -15,7 +15,7 @@ const (
 
 	fetchBytes          = 8 << 20  // the limit for one response of a broker
 	fetchPartitionBytes = 1 << 20  // the limit for one partition in one response
-	batchBytes          = 64 << 20 // the limit for a decompressed batch of records; a processor's have at most 256 KiB
+	batchBytes          = 64 << 20 // the limit for a decompressed batch of records; a processor's have at most 500 KiB
 )
 
 // fetchWait returns how long a broker may wait for records. The client may find the start offset of a partition
@@ -39,6 +39,7 @@ func (c *Config) options() []kgo.Opt {
 		kgo.FetchMaxWait(c.fetchWait()),
 		kgo.FetchMaxBytes(compressedFetchBytes),
 		kgo.WithHooks(new(fetchSizer)),
+		kclient.ReuseRecords(),
 		kgo.FetchMaxPartitionBytes(fetchPartitionBytes),
 		kgo.MaxDecompressBatchBytes(batchBytes),
 		kgo.MetadataMinAge(250 * time.Millisecond),

@@ -162,7 +162,7 @@ func (s *session) takeTurn() (err error) {
 	return err
 }
 
-// take takes the next records of a partition.
+// take takes the next records of a partition, which are not valid afterwards.
 func (f *Feed) take(b batch) error {
 	if f.cursor.phase == live && b.at.Topic != f.cfg.Topics.Live && b.showsAbsence(f.cursor.next[b.at], time.Now()) {
 		return f.noteAbsence()
@@ -193,6 +193,9 @@ func (f *Feed) take(b batch) error {
 		}
 	}
 	f.cursor.advance(b, u&toHistory != 0)
+	for _, r := range b.records {
+		r.Recycle()
+	}
 	return nil
 }
 

@@ -1,4 +1,4 @@
-package fetch
+package kclient
 
 import (
 	"math/bits"
@@ -7,10 +7,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// recordPool reuses the structs into which the client decodes a batch. A struct is four times as large as a like, and
-// is full of pointers, so allocating and collecting them would take a fifth of a busy processor's time.
-//
-// It has a pool for each size class. The garbage collector empties them, so a burst's memory is not kept.
+// ReuseRecords makes a client reuse the structs of fetched records, once [kgo.Record.Recycle] was called for all of a
+// batch. Keys and values stay valid. A struct is four times as large as a like, and is full of pointers, so allocating
+// and collecting them would take a fifth of a busy reader's time.
+func ReuseRecords() kgo.Opt { return kgo.WithPools(new(recordPool)) }
+
+// recordPool has a pool for each size class. The garbage collector empties them, so a burst's memory is not kept.
 type recordPool [bits.UintSize << classBits]sync.Pool
 
 // classBits is how many bits of a size count after its highest one. So a slice is at most a quarter too large.

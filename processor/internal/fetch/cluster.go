@@ -65,7 +65,7 @@ func NewCluster(cl *kgo.Client, cfg Config) (*Cluster, error) {
 	if c.Reader, err = newReader(cl, memory, &cfg, cfg.Internal); err != nil {
 		return nil, err
 	}
-	c.LikesReader, err = newReader(cl, memory.share(), &cfg, []string{cfg.Ingestion}, kgo.WithPools(new(recordPool)))
+	c.LikesReader, err = newReader(cl, memory.share(), &cfg, []string{cfg.Ingestion}, kclient.ReuseRecords())
 	if err != nil {
 		c.Reader.cl.Close()
 		return nil, err

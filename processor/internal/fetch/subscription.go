@@ -105,7 +105,7 @@ func wake(c chan<- struct{}) {
 func (s *Subscription) Take() Fetched {
 	s.lent.End()
 	for _, r := range s.spent {
-		r.Recycle() // does nothing unless the record is from a recordPool
+		r.Recycle() // does nothing unless the reader reuses records
 	}
 	f := s.take()
 	if s.brief {
