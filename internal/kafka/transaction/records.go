@@ -53,7 +53,7 @@ func (r *Records) To(topic string, partition int32) *Partition {
 	return p
 }
 
-// mostBatch is the largest size of a batch with more than one record, in
+// mostBatch is the usual largest size of a batch with more than one record, in
 // bytes. It is a power of two, like the sizes of the buffers.
 const mostBatch = 256 << 10
 
@@ -88,6 +88,10 @@ func (p *Partition) Empty() bool { return len(p.batches) == 0 }
 
 // Compress makes Commit compress the partition's batches, unless they are too small to gain from it.
 func (p *Partition) Compress(c kgo.Compressor) { p.compressor = c }
+
+// FillRequests lets the partition's batches be as large as a request, if the topic accepts that. A request takes one
+// batch of a partition, and costs the broker far more than its bytes do. Readers need more memory for such batches.
+func (p *Partition) FillRequests() { p.limit = min(int(p.all.limit(p.topic)), mostRequest) }
 
 // Add adds a record with a key and a value, which it copies.
 func (p *Partition) Add(key string, value []byte) {

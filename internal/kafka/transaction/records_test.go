@@ -98,6 +98,22 @@ func FuzzRecords(f *testing.F) {
 	})
 }
 
+func TestFillRequests(t *testing.T) {
+	for limit, want := range map[int32]int{1_000_000: 2, 100_000: 10} {
+		var records Records
+		records.Reset(time.Now(), func(string) int32 { return limit })
+		p := records.To("counts", 0)
+		p.FillRequests()
+		const n = 900
+		for range n {
+			p.Add("cat", make([]byte, 1000))
+		}
+		if got := len(decode(t, p, min(int(limit), mostRequest))); got != n || len(p.batches) != want {
+			t.Errorf("with a limit of %d: %d records in %d batches, want %d in %d", limit, got, len(p.batches), n, want)
+		}
+	}
+}
+
 // BenchmarkCompress compresses data like that in the internal topics: random UUIDs, each followed by a small
 // number. The case with 40 videos has the size of the batches that the stage PARTITION writes at 5,000 likes a second.
 func BenchmarkCompress(b *testing.B) {

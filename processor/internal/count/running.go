@@ -78,6 +78,7 @@ func (c *countRun) resend(limit int) ([]window.RunningCounts, error) {
 // addRunning adds running counts to a transaction.
 func (c *countRun) addRunning(records *transaction.Records, running []window.RunningCounts) {
 	to := c.env.ToPublic(records, c.env.Topics.Live, c.task.Partition)
+	to.FillRequests()
 	var e likes.Encoder
 	out, pane := likes.RunningCounts{AsOf: time.Now()}, likes.Never
 	for i := range running {
