@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -77,7 +78,7 @@ func (c *Counts) NoteErasure(id likes.VideoID, until time.Time) { c.erasures.add
 // Erase deletes a video's final counts of windows that have ended by an instant, and perhaps its running counts.
 func (c *Counts) Erase(id likes.VideoID, until time.Time, running bool) error {
 	c.values.change(id, func(*values) {}) // keeps the video in memory, since only whole values can be erased
-	if err := c.Complete(); err != nil {
+	if err := c.values.view(id, kv.Store.Get, func(*values) {}); err != nil {
 		return err
 	}
 	c.values.change(id, func(v *values) { v.erase(until, running) })
