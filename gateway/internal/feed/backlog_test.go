@@ -82,8 +82,8 @@ func siteLikes(f *feed.Feed, start time.Time) (sum uint64) {
 func TestFinalCountsGiveWay(t *testing.T) {
 	race.SkipSlow(t)
 	inWorld(t, func(w *world) {
-		const videos = 50_000 // more than the backlog holds
-		w.history, w.store = 1<<30, &slowDisk{Store: kvtest.New(), read: time.Millisecond}
+		const videos = 50_000                                                                     // more than the backlog holds
+		w.history, w.store = 1<<30, &slowDisk{Store: kvtest.New(), read: 1600 * time.Microsecond} // 100 s in all, with the rests
 		w.create()
 		f, stop := w.feed()
 		defer stop()

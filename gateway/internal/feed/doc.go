@@ -42,14 +42,16 @@
 // per window. This size does not grow with time, and nothing is kept per client. A million
 // videos take 350 MB. The feed keeps every video that ever got a like, just as the compacted topic does.
 //
-// With a [kv.Store], the feed keeps only recent changes. Every second or two, or every twenty if they are many, they are
-// written to the store atomically, together with the offsets up to which the topics were read. In a gateway's folder
-// with a long history, a few changes wait for up to 15 minutes. Without changes, nothing is written.
-// After a restart, a feed goes on from these offsets.
-// Even after a crash, the counts in the store match its offsets. The history may be ahead of them, since a large
-// window has it saved in between. If the store does not match the topics in Kafka, the feed reads all counts again.
-// Beside the changes, it keeps copies of the rows that were lately read or saved, in 8 MiB
-// and the memory that a gateway's folder grants. A change reads no row: the next save reads them all, in order.
+// With a [kv.Store], the feed keeps only recent changes. Every second or two, or every twenty if they are many, they
+// are written to the store atomically, together with the offsets up to which the topics were read. In a gateway's
+// folder with a long history, a few changes wait for up to 15 minutes. Without changes, nothing is written.
+//
+// After a restart, a feed goes on from these offsets. Even after a crash, the counts in the store match them. The
+// history may be ahead, since it is saved alone during a large window. If the store does not match the topics in Kafka,
+// the feed reads all counts again.
+//
+// Beside the changes, the feed keeps copies of the rows that were lately read or saved, in 8 MiB and the memory that a
+// gateway's folder grants. A change reads no row: the next save reads them all, in order.
 //
 // The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
 // as Config.HistoryBytes allows, or a gateway's folder.

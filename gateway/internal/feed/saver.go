@@ -60,6 +60,7 @@ type saver struct {
 
 	probed time.Time
 	wanted chan chan struct{} // asks for a save, and is closed after it
+	asked  chan struct{}      // the one from wanted that the next save closes, or nil
 
 	mu     sync.Mutex // guards warned
 	warned time.Time  // when the present failure was last logged
@@ -125,19 +126,23 @@ func (s *saver) saveIfDue() {
 // beginIfDue begins a save or a probe, if one is due. No write may be under way.
 func (s *saver) beginIfDue() {
 	s.readsAhead = false
-	select {
-	case done := <-s.wanted:
-		s.beginSave(func() { close(done) })
-		return
-	default:
+	if s.asked == nil {
+		select {
+		case s.asked = <-s.wanted:
+		default:
+		}
 	}
 	now := s.situation()
-	switch next, reason := decide(now); next {
+	next, reason := decide(now)
+	if s.asked != nil {
+		next, reason = doSave, "a copy of the history waits"
+	}
+	switch next {
 	case doSave:
 		s.readsAhead = now.mayReadAhead() && s.intake.counts.ReadAhead()
 		if !s.readsAhead {
 			s.cfg.Log.Debug("saving counts", "why", reason)
-			s.beginSave(func() {})
+			s.beginSave()
 		}
 	case doSaveHistory:
 		s.beginHistorySave()
@@ -172,7 +177,7 @@ func (s *saver) awaitSave(ctx context.Context) {
 
 // save writes all changes, and waits for that. If it fails, they stay in memory. No write may be under way.
 func (s *saver) save() {
-	s.beginSave(func() {})
+	s.beginSave()
 	s.await()
 }
 

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -13,12 +14,13 @@ import (
 // write is a use of the disk by another goroutine. Until it has ended, nothing else may write to the disk, and the
 // history must not change.
 type write struct {
-	done chan error  // gets the result
-	end  func(error) // takes the result, in the feed's goroutine
+	began time.Time
+	done  chan error  // gets the result
+	end   func(error) // takes the result, in the feed's goroutine
 }
 
 func (s *saver) begin(work func() error, end func(error)) {
-	w := &write{done: make(chan error, 1), end: end}
+	w := &write{began: time.Now(), done: make(chan error, 1), end: end}
 	s.writing = w
 	go func() { w.done <- work() }()
 }
@@ -31,10 +33,19 @@ func (s *saver) await() {
 	}
 }
 
+// stalledAfter is how long a write may take before the disk counts as failing.
+const stalledAfter = 30 * time.Second
+
+var errStalled = fmt.Errorf("a write has not ended within %v: check the disk", stalledAfter)
+
 // endIfDone is like [saver.await], but does not wait.
 func (s *saver) endIfDone() {
-	if s.writing != nil && len(s.writing.done) > 0 {
+	switch w := s.writing; {
+	case w == nil:
+	case len(w.done) > 0:
 		s.await()
+	case time.Since(w.began) >= stalledAfter && !s.failing():
+		s.report(errStalled)
 	}
 }
 
@@ -56,10 +67,17 @@ func (s *saver) beginProbe() {
 	})
 }
 
-// beginSave begins to write all changes. It calls ended when the attempt is over, with success or not.
-func (s *saver) beginSave(ended func()) {
+// beginSave begins to write all changes.
+func (s *saver) beginSave() {
+	asked := s.asked
+	s.asked = nil
+	answer := func() {
+		if asked != nil {
+			close(asked)
+		}
+	}
 	if s.holds == nothing || s.cursor.phase == waiting {
-		ended()
+		answer()
 		return
 	}
 	s.at = time.Now()
@@ -68,7 +86,7 @@ func (s *saver) beginSave(ended func()) {
 	}
 	end := func(err error) {
 		s.report(err)
-		ended()
+		answer()
 	}
 	changed, err := s.takeCounts()
 	if err != nil {

@@ -79,7 +79,7 @@ func duringWrite(t *testing.T, test func(w *world, f *feed.Feed, disk *stallingD
 	})
 }
 
-// A restart would find the counts in Kafka, whatever the disk has. So the tests let them expire there.
+// restartFromDisk lets all counts expire in Kafka, so that the next feed has only what is on the disk.
 func (w *world) restartFromDisk() (*feed.Feed, func()) {
 	w.expire(append(w.topics.Aggregations[:], w.topics.Live)...)
 	f, stop := w.feed()
@@ -121,6 +121,20 @@ func TestRunningCountsFlowDuringAWrite(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Since running counts go on, a write that never ends must show in another way.
+func TestStalledWriteIsReported(t *testing.T) {
+	duringWrite(t, func(w *world, f *feed.Feed, disk *stallingDisk, _ func()) {
+		early := f.Status().FolderFailing
+		time.Sleep(30 * time.Second)
+		late := f.Status().FolderFailing
+		disk.result <- nil
+		time.Sleep(time.Second)
+		if after := f.Status().FolderFailing; early || !late || after {
+			t.Errorf("the folder is failing at first: %t, later: %t, and after the write: %t", early, late, after)
+		}
+	})
 }
 
 // A crash right after a write finds counts that match its offsets, however many have changed during the write.
