@@ -111,7 +111,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 	}
 }
 
-// The longest ids fill whole parcels, and the largest erasure is one transaction.
+// The longest ids fill whole parcels, and the largest step of an erasure is one transaction.
 func TestLongestViewer(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -121,7 +121,7 @@ func TestLongestViewer(t *testing.T) {
 	var table strings.Builder
 	table.WriteString("viewer,video,time\n" + alike + "," + video(0) + ",\n")
 	left := table.String()
-	for i := range pairs.MaxPairs {
+	for i := range pairs.ErasureStep {
 		table.WriteString(longest + "," + video(i) + ",\n")
 	}
 	s, backup := startStack(t), filepath.Join(t.TempDir(), "likes.backup")

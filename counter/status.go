@@ -121,6 +121,13 @@ func statusLines(st *status.Status, s terminal.Screen) []string {
 	}
 	if st.Viewers != nil {
 		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))
+		if n := st.Viewers.Erasing; n > 0 {
+			lines = append(lines, "viewers whose erasure is under way: "+thousands(int64(n)))
+		}
+		if d := st.Viewers.Dropped; d != nil {
+			lines = append(lines, "likes dropped at the hourly limit: "+thousands(d.Hourly),
+				"likes dropped at the limit of one viewer's likes: "+thousands(d.Total))
+		}
 	}
 	if e := st.Erasures; e != nil && e.Videos > 0 {
 		waiting := thousands(int64(e.Videos)) + ", since " + timeAndAge(e.Since, st.At)

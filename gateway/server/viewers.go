@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -36,7 +37,8 @@ var viewerRoute = route{
 		listParameters[1],
 		{Name: "after", Example: "3.1207.5f0c9a1e",
 			Text: "The receipt of this viewer's last write. The response then includes that write. " +
-				"Its counts may lag: 'counts.counted' is true if they include the write, and false if they may lack it."},
+				"Its counts may lag: 'counts.counted' is true if they include the write, and false if they may lack it. " +
+				"If a like may be missing because the viewer is at a limit, the member 'limit' names that limit."},
 		{Name: "counts", Example: 1, Values: []any{0, 1},
 			Text: "With 1, the member 'counts' has the response of /videos/likes for the given videos, or for those " +
 				"of the page. The default is 0."},
@@ -46,12 +48,13 @@ var viewerRoute = route{
 			Text: "The member 'cursor' of the previous page."},
 		{Name: "ticket", Example: ticketsParameter.Example,
 			Text: "With 'counts', tickets as for /totals. If counts need tickets, those of a page need a server key."}},
-	example: checkAnswer{[]string{"cat"}, nil, exampleFreshness},
+	example: checkAnswer{[]string{"cat"}, nil, nil, exampleFreshness},
 }
 
 // checkAnswer says which of some videos a viewer likes.
 type checkAnswer struct {
 	Liked  []string       `json:"liked"`
+	Limit  *reachedLimit  `json:"limit,omitempty"`
 	Counts *response.Many `json:"counts,omitempty"`
 	response.Freshness
 }
@@ -60,6 +63,7 @@ type checkAnswer struct {
 type pageAnswer struct {
 	Likes  []likedVideo   `json:"likes"`
 	Cursor string         `json:"cursor,omitempty"`
+	Limit  *reachedLimit  `json:"limit,omitempty"`
 	Counts *response.Many `json:"counts,omitempty"`
 	response.Freshness
 }
@@ -67,6 +71,24 @@ type pageAnswer struct {
 type likedVideo struct {
 	ID string           `json:"id"`
 	At response.Instant `json:"at"`
+}
+
+// reachedLimit says why a viewer's new likes are dropped.
+type reachedLimit struct {
+	Kind  string            `json:"kind"` // "hourly" or "total"
+	Likes int               `json:"likes"`
+	Until *response.Instant `json:"until,omitempty"`
+}
+
+func limitOfRead(a pairs.Answer) *reachedLimit {
+	switch l := a.Limit; {
+	case l == nil:
+		return nil
+	case l.Until == 0:
+		return &reachedLimit{"total", l.Likes, nil}
+	default:
+		return &reachedLimit{"hourly", l.Likes, new(response.Instant(time.UnixMilli(l.Until)))}
+	}
 }
 
 // viewerOf returns the {viewer} segment of an escaped path, and reports whether the path is that of viewerRoute.
@@ -195,7 +217,7 @@ func (g *gateway) checkLikes(
 		if err != nil {
 			return checkAnswer{}, err
 		}
-		answer.Freshness = freshnessOfRead(read)
+		answer.Limit, answer.Freshness = limitOfRead(read), freshnessOfRead(read)
 	}
 	for part := range slices.Chunk(videos, pairs.MaxCheck) { // second readings can double a list
 		read, err := g.owners.Read(ctx, pairs.Query{Viewer: viewer, Videos: part}, after)
@@ -205,6 +227,7 @@ func (g *gateway) checkLikes(
 		for _, l := range read.Likes {
 			answer.Liked = append(answer.Liked, l.Video)
 		}
+		answer.Limit = cmp.Or(answer.Limit, limitOfRead(read))
 		if answer.Freshness == (response.Freshness{}) { // the first read is the oldest
 			answer.Freshness = freshnessOfRead(read)
 		}
@@ -261,7 +284,9 @@ func (g *gateway) listLikes(
 		return pageAnswer{}, err
 	}
 	videos := make([]likes.VideoID, len(read.Likes))
-	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), Freshness: freshnessOfRead(read)}
+	answer := pageAnswer{
+		Likes: make([]likedVideo, len(read.Likes)), Limit: limitOfRead(read), Freshness: freshnessOfRead(read),
+	}
 	for i, l := range read.Likes {
 		videos[i] = likes.VideoID(l.Video)
 		answer.Likes[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At))}

@@ -124,7 +124,7 @@ func (w *viewerWorld) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		http.Error(out, q.Viewer, status)
 		return
 	}
-	a := pairs.Answer{AsOf: 5000}
+	a := pairs.Answer{AsOf: 5000, Limit: map[string]*pairs.Limit{"eager": {Likes: 7, Until: 3_600_000}, "full": {Likes: 9}}[q.Viewer]}
 	for _, video := range q.Videos {
 		if i := slices.IndexFunc(mockLikes, func(l pairs.Liked) bool { return l.Video == video }); i >= 0 {
 			a.Likes = append(a.Likes, mockLikes[i])
@@ -152,6 +152,15 @@ func (w *viewerWorld) read(path string, code int, text string, headers ...string
 
 func receipt(viewer string, partitions int) string {
 	return pairs.Receipt{Partition: pairs.Owner(viewer, partitions), Offset: 41}.String()
+}
+
+func TestReadNamesTheLimit(t *testing.T) {
+	withViewers(t, nil, func(w *viewerWorld) {
+		for _, query := range []string{"ids=dog", "ids=", "limit=1"} {
+			w.read("eager/likes?"+query+"&after="+receipt("eager", 3), 200, `"limit":{"kind":"hourly","likes":7,"until":"1970-01-01T01:00:00.000Z"}`)
+			w.read("full/likes?"+query+"&after="+receipt("full", 3), 200, `"limit":{"kind":"total","likes":9}`)
+		}
+	})
 }
 
 func TestReadsOfAViewer(t *testing.T) {

@@ -34,7 +34,7 @@ func TestDefaults(t *testing.T) {
 		Listings:    "auto",
 		TokenViewer: "sub", GuestsPerHour: 60, TicketFor: "all",
 		GatewayKeepsDays: true, GatewayHistoryMiB: 64, GatewayCacheMiB: 64,
-		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Pairs: "viewer_likes", PerHour: 1000},
+		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Pairs: "viewer_likes"},
 		Traces:  settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

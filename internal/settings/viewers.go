@@ -42,8 +42,8 @@ func viewerRows() []Setting {
 			"what a gateway must show a processor to read viewers' likes; needed unless MODE=dev; it is never logged",
 			secretIn(func(s *Settings) *string { return &s.Viewers.Secret })).
 			hidden(),
-		row("COUNTER_VIEWER_LIKES_PER_HOUR", "1000", processor,
-			"how many new likes one viewer can give in an hour of the clock; likes that come with a server key are never refused for it; 0 sets no limit",
+		row("COUNTER_VIEWER_LIKES_PER_HOUR", "0", processor,
+			"how many new likes one viewer can give in an hour of the clock; likes that come with a server key neither use it up nor are refused for it; 0 sets no limit",
 			integer(func(s *Settings) *int { return &s.Viewers.PerHour }, 0, 1_000_000)),
 		row("VIEWER_INTENTS_TOPIC_NAME", pairs.DefaultIntents, servers,
 			"the topic of viewers' requests to like a video, or to like it no more",

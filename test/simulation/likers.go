@@ -22,6 +22,9 @@ const (
 	secret    = "only gateways know this"
 )
 
+// erasurePause is short, so that erasures end with their world.
+const erasurePause = 100 * time.Millisecond
+
 // likersPlan returns the plan of a seed's world in which viewers are on.
 func likersPlan(seed uint64) plan {
 	p := randomPlan(seed)
@@ -57,6 +60,9 @@ func likersPlan(seed uint64) plan {
 		p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, nil, nil
 	}
 	p.retention = 0
+	if !p.has("failover") && seed%5 != 0 { // the oracle takes over no erasure from a copy, and sees no expired step
+		p.erasureStep = int(seed % 3)
+	}
 	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool { return name == outage })
 	if seed%5 == 0 {
 		// Chores, lost pairs and forwarded intents all look back at older intents, as far as the retention goes.
@@ -74,6 +80,7 @@ func (w *world) viewersConfig() pairs.Config {
 	return pairs.Config{
 		On: true, Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: w.cfg.Group + "-viewer",
 		Partitions: w.plan.viewerPartitions, PerHour: w.plan.perHour, Secret: secret,
+		ErasureStep: w.plan.erasureStep, ErasurePause: erasurePause,
 	}
 }
 

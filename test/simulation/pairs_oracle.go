@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -24,9 +25,11 @@ type pairOracle struct {
 	liked   map[string]map[string]int64 // by liker and video: the time of the like
 	budgets map[string]budget           // by liker
 	closed  map[string]bool
-	removed map[pair]bool  // what its liker has ever taken back; without a video, an erased liker
-	latest  map[pair]int64 // when the latest click, or without a video the latest erasure, was sent
-	parcels int64          // of the only import of release 0.3.0
+	removed map[pair]bool       // what its liker has ever taken back; without a video, an erased liker
+	latest  map[pair]int64      // when the latest click, or without a video the latest erasure, was sent
+	clicked map[pair]int64      // the same for the latest like
+	erasing map[string]*erasure // by liker
+	parcels int64               // of the only import of release 0.3.0
 
 	sums     map[sumKey]int64  // all that VIEWER has to write
 	owed     map[sumKey]int64  // the same, less what the judge has found; no entry is 0
@@ -39,6 +42,13 @@ type pairOracle struct {
 type budget struct {
 	hour int64
 	used int
+}
+
+// erasure is one that has steps left.
+type erasure struct {
+	sent, newest int64
+	stepped      time.Time
+	left         map[string]bool // videos
 }
 
 // sumKey says what a sum counts.
@@ -63,7 +73,7 @@ func (j *judge) newPairOracle(partition int32, intents []*seen) *pairOracle {
 		liked: map[string]map[string]int64{}, budgets: map[string]budget{}, closed: map[string]bool{},
 		sums: map[sumKey]int64{}, owed: map[sumKey]int64{}, unsummed: map[string]int64{},
 		forwards: map[string]int{}, states: map[string][]then{}, removed: map[pair]bool{},
-		latest: map[pair]int64{},
+		latest: map[pair]int64{}, clicked: map[pair]int64{}, erasing: map[string]*erasure{},
 	}
 }
 
@@ -87,9 +97,24 @@ func (o *pairOracle) apply(r *seen) {
 	if op == '-' && until == math.MaxInt64 || op == 'x' {
 		o.removed[pair{who, video}] = true
 	}
+	if e := o.erasing[who]; op == 'x' && e != nil && header(r.Headers, "sent") == fmt.Sprint(e.sent) {
+		if since := r.Timestamp.Sub(e.stepped); since >= 0 && since < erasurePause {
+			o.forwards[who+"x"]++
+			return
+		}
+		o.counters.add("further steps of erasures")
+		o.step(r, who)
+		return
+	}
+	if op == '+' {
+		o.clicked[pair{who, video}] = max(o.clicked[pair{who, video}], sentAt(r))
+	}
 	if who != "" && o.overtaken(r, pair{who, video}) {
 		o.counters.add("forwarded intents that were overtaken")
 		return
+	}
+	for video := range strings.SplitSeq(video, "\t") { // a move has two
+		o.takeBack(r, who, video)
 	}
 	switch op {
 	case '+':
@@ -101,11 +126,7 @@ func (o *pairOracle) apply(r *seen) {
 	case 'm':
 		o.move(r, who, video)
 	case 'x':
-		for video := range o.liked[who] {
-			o.counters.add("likes of erased likers")
-			o.unlike(r, who, video, clicked)
-		}
-		delete(o.budgets, who)
+		o.erase(r, who)
 	case 'c':
 		o.closed[video] = true
 		for who := range o.liked {
@@ -113,6 +134,9 @@ func (o *pairOracle) apply(r *seen) {
 				o.counters.add("pairs of closed videos")
 				o.unsummed[video]--
 				delete(o.liked[who], video)
+				if e := o.erasing[who]; e != nil {
+					delete(e.left, video)
+				}
 			}
 		}
 	case 'o':
@@ -124,15 +148,60 @@ func (o *pairOracle) apply(r *seen) {
 	}
 }
 
-// overtaken reports whether an intent was forwarded, and comes behind a later click on its pair or a later erasure.
-func (o *pairOracle) overtaken(r *seen, p pair) bool {
-	sent, forwarded := r.Timestamp.UnixMilli(), false
-	for _, h := range r.Headers {
-		if h.Key == "sent" {
-			sent, _ = strconv.ParseInt(string(h.Value), 10, 64)
-			forwarded = true
+// erase begins an erasure. A forwarded one spares what the liker has liked since it was sent.
+func (o *pairOracle) erase(r *seen, who string) {
+	e, spares := &erasure{sent: sentAt(r), left: map[string]bool{}}, false
+	spared := func(p pair) bool { return p.who == who && header(r.Headers, "sent") != "" && o.clicked[p] > e.sent }
+	for p := range o.clicked {
+		spares = spares || spared(p)
+	}
+	for video, at := range o.liked[who] {
+		if !spared(pair{who, video}) {
+			e.left[video], e.newest = true, max(e.newest, at)
 		}
 	}
+	if o.erasing[who] = e; !spares {
+		delete(o.budgets, who)
+	}
+	o.step(r, who)
+}
+
+// step takes back the next likes of an erasure. The videos of these worlds are no UUIDs, and so go by length.
+func (o *pairOracle) step(r *seen, who string) {
+	e := o.erasing[who]
+	e.stepped = r.Timestamp
+	byLength := func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
+	left := slices.SortedFunc(maps.Keys(e.left), byLength)
+	for _, video := range left[:min(len(left), cmp.Or(o.plan.erasureStep, len(left)))] {
+		o.takeBack(r, who, video)
+	}
+	if len(e.left) == 0 {
+		delete(o.erasing, who)
+	} else {
+		o.forwards[who+"x"]++
+	}
+}
+
+// takeBack removes a like if an erasure has yet to do so.
+func (o *pairOracle) takeBack(r *seen, who, video string) {
+	if e := o.erasing[who]; e != nil && e.left[video] {
+		o.counters.add("likes of erased likers")
+		delete(e.left, video)
+		o.unlike(r, who, video, clicked)
+	}
+}
+
+// sentAt returns when an intent was first sent.
+func sentAt(r *seen) int64 {
+	if sent, err := strconv.ParseInt(header(r.Headers, "sent"), 10, 64); err == nil {
+		return sent
+	}
+	return r.Timestamp.UnixMilli()
+}
+
+// overtaken reports whether an intent was forwarded, and comes behind a later click on its pair or a later erasure.
+func (o *pairOracle) overtaken(r *seen, p pair) bool {
+	sent, forwarded := sentAt(r), header(r.Headers, "sent") != ""
 	o.latest[p] = max(o.latest[p], sent)
 	return forwarded && max(o.latest[p], o.latest[pair{p.who, ""}]) > sent
 }
@@ -196,6 +265,7 @@ func (o *pairOracle) unlike(r *seen, who, video string, k kind) {
 func (o *pairOracle) addParcel(r *seen) {
 	k, _ := choreOf(r, []kind{imported, moved}[r.Value[1+8]])
 	o.eachPair(r.Value[1+8+1:], func(who, video string, at int64) {
+		o.takeBack(r, who, video)
 		switch {
 		case o.likes(who, video):
 			o.counters.add("imported pairs that were known")
@@ -220,7 +290,7 @@ func (o *pairOracle) addOldParcel(r *seen) {
 	}
 	o.parcels++
 	o.eachPair(r.Value[1+16+8+1:], func(who, video string, at int64) {
-		if o.likes(who, video) {
+		if o.takeBack(r, who, video); o.likes(who, video) {
 			o.sum(r, video, true, other)
 		} else {
 			o.set(r, who, video, at)
@@ -251,6 +321,9 @@ func (o *pairOracle) set(r *seen, who, video string, at int64) {
 	if o.liked[who] == nil {
 		o.liked[who] = make(map[string]int64)
 	}
+	if e := o.erasing[who]; e != nil {
+		at = max(at, e.newest+1)
+	}
 	o.liked[who][video] = at
 	o.remember(r.Offset, who)
 }
@@ -260,6 +333,9 @@ func (o *pairOracle) set(r *seen, who, video string, at int64) {
 func (o *pairOracle) remember(offset int64, who string) {
 	now, states := then{offset, maps.Clone(o.liked[who])}, o.states[who]
 	delete(now.liked, doomed)
+	if e := o.erasing[who]; e != nil {
+		maps.DeleteFunc(now.liked, func(video string, _ int64) bool { return e.left[video] })
+	}
 	if n := len(states); n > 0 && states[n-1].offset == offset {
 		states = states[:n-1] // no read may see a part of an erasure
 	}

@@ -34,6 +34,7 @@ type plan struct {
 	holdUps                                           []string // what holds up counting after the interferences
 
 	likers, viewerPartitions, perHour int
+	erasureStep                       int
 	intentEvery, begin                time.Duration
 	pairLosses, chores                []string
 
@@ -86,6 +87,7 @@ func (p *plan) fields() []planField {
 		{"likers", &p.likers, "signed-in viewers who send intents; with 0, the stage VIEWER is off"},
 		{"viewer-partitions", &p.viewerPartitions, "partitions of the topics of intents and of pairs"},
 		{"per-hour", &p.perHour, "new likes of a liker in an hour, at most; 0 sets no limit"},
+		{"erasure-step", &p.erasureStep, "likes that one step of a liker's erasure takes back; with 0, all of them"},
 		{"intent-every", &p.intentEvery, "time between two bursts of intents, on average"},
 		{"begin", &p.begin, "time of day at which the world begins"},
 		{"pair-losses", &p.pairLosses, "the processors' state each time the topic of pairs loses its end: " + strings.Join(pairLosses, " ") + " " + waiting},

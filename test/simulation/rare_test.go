@@ -49,7 +49,7 @@ var (
 		"positions of VIEWER", "standbys that took over pairs", "losses of pairs", "reads that showed their write",
 		"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "forwarded intents",
 		"forwarded intents that were overtaken", "pairs of closed videos", "shares that equal their pairs",
-		"waits of VIEWER longer than the retention",
+		"waits of VIEWER longer than the retention", "further steps of erasures",
 		// counter
 		"imported pairs", "imported pairs that were known", "pairs that were taken back on their way", "corrections",
 		"restored pairs", "failovers", "moved pairs", "merges that were refused", "chores that ended halfway",

@@ -38,10 +38,13 @@ func Viewers(ctx context.Context, t *viewers.Topics, ids []string) error {
 	for _, id := range ids {
 		records = append(records, t.Record(int(pairs.Owner(id, len(s))), pairs.Intent{Op: pairs.Erase, Viewer: id}))
 	}
-	if s, err = t.Ask(ctx, records); err == nil && s.NoImport() != nil {
+	if s, err = t.Ask(ctx, records); err != nil {
+		return err
+	}
+	if s.NoImport() != nil {
 		t.Cluster.Sayf("Warning: an import of pairs is unfinished. If its file has these viewers, erase them again after it.")
 	}
-	return err
+	return t.AwaitErasures(ctx)
 }
 
 // maxErase is the most videos for one call of [withoutPairs]. It leaves room for interrupted erasures.

@@ -17,6 +17,7 @@ import (
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -69,11 +70,19 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 	}
 }
 
-func TestRefusedFiles(t *testing.T) {
+func TestViewerBeyondTheLimitIsRefused(t *testing.T) {
+	race.SkipSlow(t)
 	var greedy strings.Builder
 	for i := range pairs.MaxPairs + 1 {
-		fmt.Fprintf(&greedy, "ann,v%05d\n", i)
+		fmt.Fprintf(&greedy, "ann,v%07d\n", i)
 	}
+	const want = `line 1000002: viewer "ann"`
+	if _, _, err := read(t, "viewer,video\n"+greedy.String(), options{}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want an error with %q", err, want)
+	}
+}
+
+func TestRefusedFiles(t *testing.T) {
 	for _, tc := range [][2]string{
 		{"ann,cat\nbob,cat\n", "--viewer-column and --video-column"},
 		{"video,total\ncat,5\n", "--viewer-column"},
@@ -84,7 +93,6 @@ func TestRefusedFiles(t *testing.T) {
 		{"viewer,video\n" + strings.Repeat("x", 256) + ",cat\n", "line 2"},
 		{"viewer,video\n1.23E+11,cat\n", "mangled_id"},
 		{"viewer,video\nann,cat\nTotal,1\n", "line 3"},
-		{"viewer,video\n" + greedy.String(), `line 20002: viewer "ann"`},
 	} {
 		if got, _, err := read(t, tc[0], options{}); err == nil || !strings.Contains(err.Error(), tc[1]) {
 			t.Errorf("%.60q: got %.60q, %v, want an error with %q", tc[0], got, err, tc[1])

@@ -114,6 +114,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 		first := *m.state[0] // for its group
 		first.Mark = pairs.Mark{Topic: t.IntentsID(), Partition: int32(p), Epoch: -1}
 		first.Ingestion, first.Pairs, first.Added = int32(p%ingestion), 0, 0
+		first.Erasing, first.Dropped = nil, pairs.Dropped{}
 		m.state, m.touched[p] = append(m.state, &first), true
 	}
 	m.shareWork()

@@ -37,6 +37,17 @@ type Status struct {
 type Viewers struct {
 	Partitions int   `json:"partitions"`
 	Pairs      int64 `json:"pairs"`
+	// Erasing is how many viewers are being erased in steps, because they have many likes.
+	Erasing int `json:"erasing,omitempty"`
+	// Dropped is nil unless a limit has dropped a like.
+	Dropped *Dropped `json:"dropped,omitempty"`
+}
+
+// Dropped counts the likes that got 202, or were imported, but found their viewer at a limit.
+type Dropped struct {
+	Hourly int64     `json:"hourly"` // at COUNTER_VIEWER_LIKES_PER_HOUR
+	Total  int64     `json:"total"`  // at the most likes that a viewer can have
+	Last   time.Time `json:"last"`
 }
 
 // Problem is something that is wrong, and what to do about it.

@@ -138,12 +138,35 @@ func (v *viewerSight) until(t *Task, now time.Time) time.Time {
 
 func (v *viewerSight) summary() *Viewers {
 	sum := &Viewers{Partitions: len(v.Intents.Partitions)}
+	var all pairs.Dropped
 	for _, t := range v.tasks {
-		if t.position != nil {
-			sum.Pairs += t.position.Pairs
+		if t.position == nil {
+			continue
+		}
+		sum.Pairs += t.position.Pairs
+		sum.Erasing += len(t.position.Erasing)
+		if d := t.position.Dropped; d != (pairs.Dropped{}) {
+			all.Hourly, all.Total, all.Last = all.Hourly+d.Hourly, all.Total+d.Total, max(all.Last, d.Last)
+			sum.Dropped = &Dropped{all.Hourly, all.Total, time.UnixMilli(all.Last).UTC()}
 		}
 	}
 	return sum
+}
+
+// dropWarnings warns for a day after a limit has dropped a like.
+func (s *sight) dropWarnings(warn adder) {
+	const lasts = 24 * time.Hour
+	d := s.viewers.summary().Dropped
+	if d == nil || s.now().Sub(d.Last) > lasts {
+		return
+	}
+	remedy := "look for a program that sends everybody's likes as those of one viewer"
+	if d.Hourly > 0 {
+		remedy = "if people reach the hourly limit, raise COUNTER_VIEWER_LIKES_PER_HOUR of the processors, or set it to 0"
+	}
+	warn(remedy+"; this warning ends at "+date(d.Last.Add(lasts)),
+		"viewers at a limit have lost %s so far, the last at %s",
+		terminal.Count(d.Hourly+d.Total, "like[s]"), date(d.Last))
 }
 
 // misfit returns what keeps tasks from working in the topics as they are, or nil.
@@ -194,6 +217,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		v.unfinished(warn, s.Erasures)
 	}
 	v.lost.report(add, warn)
+	s.dropWarnings(warn)
 	var state viewers.State
 	for _, t := range v.tasks {
 		state = append(state, t.position)

@@ -6,13 +6,18 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/wait"
 )
+
+// How often a command looks at an erasure with several steps, and says that it waits.
+const lookEvery, tellEvery = 250 * time.Millisecond, 15 * time.Second
 
 // ErrStopped is the error if no processor runs VIEWER.
 var ErrStopped = errors.New("no processor handles viewers' likes: start the processors with COUNTER_VIEWERS=on")
@@ -89,7 +94,7 @@ func (t *Topics) handled(ctx context.Context, p int32) func() (int64, error) {
 	}
 }
 
-// Drain waits until VIEWER has handled all intents so far.
+// Drain waits until VIEWER has handled all intents so far, and has finished the erasures among them.
 func (t *Topics) Drain(ctx context.Context) error {
 	for range 2 { // the first round may forward intents to their owners
 		next, err := t.LastIntents(ctx)
@@ -100,7 +105,36 @@ func (t *Topics) Drain(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return t.AwaitErasures(ctx)
+}
+
+// AwaitErasures waits until no viewer's erasure has steps left.
+func (t *Topics) AwaitErasures(ctx context.Context) error {
+	for told := time.Now(); ; {
+		positions, err := t.Positions(ctx)
+		if err != nil {
+			return err
+		}
+		next := make(map[int32]int64) // a step waits somewhere behind the position
+		for p, pos := range positions {
+			if pos != nil && len(pos.Erasing) > 0 && pos.Topic == t.IntentsID() {
+				next[int32(p)] = pos.Next + 1
+			}
+		}
+		if len(next) == 0 {
+			return nil
+		}
+		if time.Since(told) > tellEvery {
+			told = time.Now()
+			t.Cluster.Sayf("waiting for the erasure of a viewer with many likes")
+		}
+		if err := t.await(ctx, next); err != nil {
+			return err
+		}
+		if !wait.Sleep(ctx, lookEvery) { // other intents move the position, too
+			return ctx.Err()
+		}
+	}
 }
 
 // LastIntents returns the offset after the last intent of each partition that has one. A position need not pass the

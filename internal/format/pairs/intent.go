@@ -33,7 +33,7 @@ type Intent struct {
 	Viewer string // the record's key; only for Like, Unlike, Erase and Move
 	Video  string
 	To     string  // only for Move
-	Sent   int64   // only if it is forwarded after a resize: its first time, in Unix milliseconds
+	Sent   int64   // only if it is forwarded, or goes on with an [Erasure]: its first time, in Unix milliseconds
 	Parcel *Parcel // only for Add and Import
 	Chore  Chore   // only if the record has an [OperatorHeader]
 
@@ -46,7 +46,7 @@ const (
 	SentHeader = "sent"
 	// OperatorHeader is on an intent that its viewer has not asked for. Its value is a [Chore].
 	OperatorHeader = "by-operator"
-	// ServerHeader is on a Like that came with a server key, which no hourly limit refuses. It has no value.
+	// ServerHeader is on a Like that came with a server key, to which the hourly limit does not apply. It has no value.
 	ServerHeader = "by-server"
 )
 

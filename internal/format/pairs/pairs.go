@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -21,8 +22,14 @@ const (
 	// MaxViewer is the greatest length of a viewer's id, in bytes, as in OpenID Connect. A [Parcel] has one byte
 	// for it.
 	MaxViewer = 255
-	// MaxPairs is the most videos that one viewer can like. It bounds a list of likes, and the erasure of a viewer.
-	MaxPairs = 20_000
+	// MaxPairs is the most videos that one viewer can like. It bounds the time of a scan of them.
+	MaxPairs = 1_000_000
+	// ErasureStep is the most likes that one Erase takes back; see [Erasure]. A replay must repeat each step, so the
+	// number is a part of the format. Release 0.16.0 takes no steps, and lets no viewer have more likes than this.
+	ErasureStep = 20_000
+	// ErasurePause is the least time between two steps, and a part of the format too. The later stages and the gateways
+	// take longer for a step than VIEWER does, and other likes would wait there behind a backlog of steps.
+	ErasurePause = 3 * time.Second
 	// MaxCheck is the most videos about which one read can ask, and the longest page of a list.
 	MaxCheck = 200
 )
@@ -45,6 +52,9 @@ type Config struct {
 
 	// NeedsNoCredentials lets a program start without keys and tokens, as standalone does. It grants nobody anything.
 	NeedsNoCredentials bool
+	// In tests, these replace the constants of their names, unless they are 0.
+	ErasureStep  int
+	ErasurePause time.Duration
 }
 
 // Owner returns the partition of a viewer, among n. Kafka's default partitioner gives the same.

@@ -33,6 +33,8 @@ type Position struct {
 	Imports []Imported `json:"imports,omitempty"` // those that release 0.3.0 has begun
 	Added   int64      `json:"added,omitempty"`   // how many pairs imports have added
 	Shares  Shares     `json:"shares,omitempty"`
+	Erasing Erasures   `json:"erasing,omitempty"`
+	Dropped Dropped    `json:"dropped,omitzero"`
 	PairsID string     `json:"likes,omitempty"` // the id of the topic of pairs, in hex; in a copy, that of the original
 	// Refill is set while a task writes the rows again from its store. Until it has finished, some are missing.
 	Refill bool `json:"refill,omitempty"`
@@ -59,6 +61,13 @@ type Mark struct {
 type Closed struct {
 	Video  string `json:"video"`
 	Purged bool   `json:"purged,omitempty"` // the partition has no pair of it any more
+}
+
+// Dropped counts the likes that a viewer's limits have dropped. A processor of release 0.16.0 forgets the counts.
+type Dropped struct {
+	Hourly int64 `json:"hourly,omitempty"` // at [Config.PerHour]
+	Total  int64 `json:"total,omitempty"`  // at [MaxPairs]
+	Last   int64 `json:"last"`             // the time of the latest one, in Unix milliseconds
 }
 
 // Imported is how far an import has come in one partition.

@@ -76,4 +76,12 @@ type Answer struct {
 	More  bool    `json:"more,omitempty"` // another page follows
 	AsOf  int64   `json:"as_of"`          // in Unix milliseconds: all intents from before then are included
 	Stale bool    `json:"stale"`          // AsOf is more than a few seconds ago
+	// Limit is set only for a query with Next whose answer may lack a like.
+	Limit *Limit `json:"limit,omitempty"`
+}
+
+// Limit is a limit that a viewer has reached, so that new likes are dropped.
+type Limit struct {
+	Likes int   `json:"likes"`           // how many it allows
+	Until int64 `json:"until,omitempty"` // in Unix milliseconds: the end of an hourly limit's hour; 0 for [MaxPairs]
 }

@@ -65,8 +65,7 @@ func BenchmarkLike(b *testing.B) {
 			if rows[i].Pairs++; *benchTally {
 				changed = append(changed, rows[i])
 			} else if rand.N(32) == 0 && s.MostPairs(rows[i].Viewer) >= 100 {
-				_, err := s.Likes(nil, rows[i].Viewer)
-				must(b, err)
+				must(b, s.Likes(rows[i].Viewer, "", func(pairs.Row) bool { return true }))
 			}
 			rows[i+1].Exists, rows[i+1].At = true, benchNow+int64(turn)
 			changed = append(changed, rows[i+1])

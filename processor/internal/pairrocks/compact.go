@@ -8,6 +8,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/rocks"
 	"distributed-counter/processor/state"
@@ -35,13 +36,47 @@ func (s *rocksStore) noteCompaction(t time.Time) error {
 	return rocks.Classify(s.db.Put(s.write, []byte(compactedKey), binary.AppendVarint(nil, t.UnixMilli())))
 }
 
+// A scan of an erased viewer's likes passes over the deleted rows, which takes seconds for a million.
+// So the rows of a viewer are compacted once a write has deleted manyDeleted of them, and no further such write has
+// come for emptiedQuiet.
+const manyDeleted, emptiedQuiet = 4096, 3 * time.Second
+
+// noteEmptied takes the rows of a write, in which those of an erasure come one after the other.
+func (s *rocksStore) noteEmptied(rows []pairs.Row) {
+	run := 0
+	for i, r := range rows {
+		if r.Exists || i > 0 && r.Viewer != rows[i-1].Viewer {
+			run = 0
+		} else if run++; run == manyDeleted {
+			select {
+			case s.emptied <- r.Viewer:
+			default: // a long compaction is under way, and the daily one takes the rest
+			}
+		}
+	}
+}
+
 // maintain looks after the store until it is closed. It need not report errors: after a failed flush or compaction,
 // RocksDB fails the next Apply.
 func (s *rocksStore) maintain(compacted time.Time) {
 	tick := time.NewTicker(every.PairStoreCheck)
 	defer tick.Stop()
+	emptied := make(map[string]bool)
+	var quiet <-chan time.Time
 	for {
 		select {
+		case viewer := <-s.emptied:
+			emptied[viewer], quiet = true, time.After(emptiedQuiet)
+			continue
+		case <-quiet:
+			for viewer := range emptied {
+				_ = s.gate.Write(func() error {
+					s.db.CompactRangeOpt(grocksdb.Range{Start: appendID(nil, viewer), Limit: endOf(viewer)}, s.compact)
+					return nil
+				})
+			}
+			clear(emptied)
+			continue
 		case <-tick.C:
 		case <-s.closing:
 			return

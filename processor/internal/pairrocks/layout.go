@@ -94,6 +94,9 @@ func appendKey(b []byte, r pairs.Row) []byte {
 	return appendID(b, r.Video)
 }
 
+// endOf returns a key that follows all rows of a viewer, and comes before those of the next one.
+func endOf(viewer string) []byte { return append(appendID(nil, viewer), 0xff, 0xff, 0xff, 0xff) }
+
 func appendValue(b []byte, r pairs.Row) []byte {
 	if b = binary.AppendVarint(b, r.At); r.IsTally() {
 		b = binary.AppendVarint(binary.AppendVarint(b, int64(r.Pairs)), int64(r.Used))

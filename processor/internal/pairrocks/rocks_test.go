@@ -195,7 +195,7 @@ func TestCrashLeavesAnEarlierBatch(t *testing.T) {
 		t.Errorf("%d of %d batches are on the disk, want those of the full write buffers", next, batches)
 	}
 	for i := range int64(batches) {
-		if likes, err := after.Likes(nil, fmt.Sprint(i)); err != nil || (len(likes) == 20) != (i < next) || len(likes)%20 != 0 {
+		if likes, err := likesOf(after, fmt.Sprint(i), ""); err != nil || (len(likes) == 20) != (i < next) || len(likes)%20 != 0 {
 			t.Fatalf("batch %d has %d rows in a store of %d batches: %v", i, len(likes), next, err)
 		}
 	}
@@ -230,6 +230,30 @@ func TestOpenFilesFollowTheLimitOfTheProcess(t *testing.T) {
 			t.Errorf("with a limit of %d files, a store keeps %d open, want %d", limit, got, want)
 		}
 	}
+}
+
+// Scans of the viewer's likes would otherwise pass over all of the deleted rows.
+func TestManyDeletedLikesAreCompactedSoon(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, inFolder(t, pairstore.Config{}), 0)
+		defer func() { must(t, s.Close()) }()
+		rows := make([]pairs.Row, manyDeleted+1)
+		for _, exists := range []bool{true, false} {
+			for i := range rows {
+				rows[i] = pairs.Row{Viewer: "ann", Video: strconv.Itoa(i), Exists: exists}
+			}
+			must(t, s.Apply(rows, pairstore.Head{}))
+		}
+		time.Sleep(emptiedQuiet)
+		synctest.Wait()
+		db := s.(*rocksStore).db
+		if n := db.GetProperty("rocksdb.num-deletes-active-mem-table"); n != "0" {
+			t.Errorf("the write buffer has %s deletions", n)
+		}
+		if tables := db.GetProperty("rocksdb.aggregated-table-properties"); !strings.Contains(tables, "# deletions=0;") {
+			t.Errorf("the tables have deletions: %s", tables)
+		}
+	})
 }
 
 func TestDeletedRowsLeaveTheDiskWithinADay(t *testing.T) {

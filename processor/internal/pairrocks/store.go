@@ -28,6 +28,7 @@ type rocksStore struct {
 	head   atomic.Pointer[pairstore.Head]
 
 	closing    chan struct{} // tells maintain to end
+	emptied    chan string   // tells maintain of viewers who have lost many likes
 	maintainer sync.WaitGroup
 
 	mu sync.RWMutex // keeps Close from taking db away during a read
@@ -45,7 +46,7 @@ func (s *rocksStore) open(dir string) (err error) {
 		return err
 	}
 	s.head.Store(&head)
-	s.closing = make(chan struct{})
+	s.closing, s.emptied = make(chan struct{}), make(chan string, 64)
 	s.maintainer.Go(func() { s.maintain(compacted) })
 	return nil
 }
@@ -107,13 +108,14 @@ func (s *rocksStore) Lookup(rows []pairs.Row) error {
 	})
 }
 
-func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
+func (s *rocksStore) Likes(viewer, after string, see func(pairs.Row) bool) error {
 	prefix := appendID(nil, viewer)
-	err := s.use("list a viewer's pairs", func() error {
+	first := append(appendKey(nil, pairs.Row{Viewer: viewer, Video: after}), 0)
+	return s.use("list a viewer's pairs", func() error {
 		o := grocksdb.NewDefaultReadOptions()
 		defer o.Destroy()
 		// Without a bound, the iterator would pass over the deleted rows of the following viewers.
-		end := append(prefix, 0xff, 0xff, 0xff, 0xff)
+		end := endOf(viewer)
 		var pin runtime.Pinner // some versions of grocksdb give C the slice itself
 		defer pin.Unpin()
 		pin.Pin(&end[0])
@@ -123,24 +125,17 @@ func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
 		o.SetIgnoreRangeDeletions(true)
 		it := s.db.NewIterator(o)
 		defer it.Close()
-		for it.Seek(append(bytes.Clone(prefix), uuidTag)); it.Valid(); it.Next() {
-			r, err := pairAt(it, viewer, it.Key().Data()[len(prefix):])
-			if err != nil {
-				return err
-			}
-			to = append(to, r)
-		}
-		return rocks.Classify(it.Err())
+		it.Seek(first)
+		return walkLikes(it, viewer, len(prefix), see)
 	})
-	return to, err
 }
 
-// pairAt returns the row at which an iterator stands. The video is the end of its key, and empty for a tally.
-func pairAt(it *grocksdb.Iterator, viewer string, video []byte) (pairs.Row, error) {
+// parsePair returns a row. The video is the end of its key, and empty for a tally.
+func parsePair(viewer string, video, value []byte) (pairs.Row, error) {
 	if idLength(video) != len(video) {
 		return pairs.Row{}, errLayout
 	}
-	return parseRow(viewer, parseID(video), it.Value().Data())
+	return parseRow(viewer, parseID(video), value)
 }
 
 func (s *rocksStore) Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error) {
@@ -165,7 +160,7 @@ func (s *rocksStore) Scan(cursor []byte, n int, videos []string) (found []pairs.
 				return errLayout
 			}
 			if videos == nil || wanted[string(key[mid:])] {
-				r, err := pairAt(it, parseID(key[:mid]), key[mid:])
+				r, err := parsePair(parseID(key[:mid]), key[mid:], it.Value().Data())
 				if err != nil {
 					return err
 				}
@@ -213,6 +208,7 @@ func (s *rocksStore) Apply(rows []pairs.Row, head pairstore.Head) error {
 			}
 			head.Position = bytes.Clone(head.Position)
 			s.head.Store(&head)
+			s.noteEmptied(rows)
 			return nil
 		})
 	})

@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/rocks"
 	"distributed-counter/processor/state"
@@ -56,7 +57,7 @@ const (
 // ids are easily mistaken for each other.
 var ids = []string{
 	"a", "ab", "b", "é", strings.Repeat("x", 64), strings.Repeat("x", 200), "0123456789abcdef",
-	strings.Repeat("x", 254), strings.Repeat("x", 255),
+	strings.Repeat("x", 125), strings.Repeat("x", 128), strings.Repeat("x", 254), strings.Repeat("x", 255),
 	someUUID, other, strings.ToUpper(someUUID), someUUID[:35], someUUID + "0", someUUID[:35] + "g", strings.Replace(someUUID, "-", "_", 1),
 	"\x0a\x1b\x2c\x3d\x4e\x5f\x60\x71\x82\x93\xa4\xb5\xc6\xd7\xe8\xf9",
 }
@@ -147,6 +148,35 @@ func TestStoreAgreesWithAMap(t *testing.T) {
 	})
 }
 
+func likesOf(s pairstore.Store, viewer, after string) (all []pairs.Row, err error) {
+	err = s.Likes(viewer, after, func(r pairs.Row) bool {
+		all = append(all, r)
+		return true
+	})
+	return all, err
+}
+
+// checkOrder checks the order of a viewer's likes, on which the steps of an erasure rely.
+func checkOrder(t rapid.TB, s pairstore.Store, viewer string, all []pairs.Row) {
+	t.Helper()
+	tooLong := func(r pairs.Row) bool { return len(r.Video) > likes.MaxVideoID }
+	all = slices.DeleteFunc(slices.Clone(all), tooLong)
+	if !slices.IsSortedFunc(all, func(a, b pairs.Row) int { return pairs.CompareVideos(a.Video, b.Video) }) {
+		t.Fatalf("the likes are out of order: %v", all)
+	}
+	for i, r := range all {
+		rest, err := likesOf(s, viewer, r.Video)
+		if must(t, err); !slices.Equal(slices.DeleteFunc(rest, tooLong), all[i+1:]) {
+			t.Fatalf("after %q come %v, want %v", r.Video, rest, all[i+1:])
+		}
+	}
+	seen := 0
+	must(t, s.Likes(viewer, "", func(pairs.Row) bool { seen++; return false }))
+	if seen > 1 {
+		t.Fatalf("%d likes came, although one was enough", seen)
+	}
+}
+
 func checkReads(t rapid.TB, s pairstore.Store, o oracle, asked []pairs.Row) {
 	got := slices.Clone(asked) // with values, which Lookup must replace
 	must(t, s.Lookup(got))
@@ -160,11 +190,12 @@ func checkReads(t rapid.TB, s pairstore.Store, o oracle, asked []pairs.Row) {
 		}
 	}
 	for _, viewer := range ids {
-		likes, err := s.Likes([]pairs.Row{{}}, viewer)
+		likes, err := likesOf(s, viewer, "")
 		must(t, err)
-		o.same(t, likes[1:], func(r pairs.Row) bool { return r.Viewer == viewer })
-		if most := s.MostPairs(viewer); most < len(likes[1:]) {
-			t.Fatalf("%q has %d pairs, but at most %d", viewer, len(likes[1:]), most)
+		o.same(t, likes, func(r pairs.Row) bool { return r.Viewer == viewer })
+		checkOrder(t, s, viewer, likes)
+		if most := s.MostPairs(viewer); most < len(likes) {
+			t.Fatalf("%q has %d pairs, but at most %d", viewer, len(likes), most)
 		}
 	}
 }
@@ -192,7 +223,7 @@ func TestStoreLastsUntilItIsDestroyed(t *testing.T) {
 		must(t, s.Close())
 
 		again := open(t, stores, 10)
-		_, errLikes := s.Likes(nil, "ann")
+		_, errLikes := likesOf(s, "ann", "")
 		_, _, errScan := s.Scan(nil, 1, nil)
 		for i, err := range []error{s.Lookup(nil), errLikes, errScan, s.Apply(nil, pairstore.Head{}), s.Close()} {
 			if !errors.Is(err, state.ErrClosed) {
@@ -203,7 +234,7 @@ func TestStoreLastsUntilItIsDestroyed(t *testing.T) {
 		must(t, stores.Destroy(10))
 		partitions(2)
 		s = open(t, stores, 10)
-		if likes, err := s.Likes(nil, "ann"); err != nil || len(likes) > 0 || !reflect.DeepEqual(s.Head(), pairstore.Head{}) {
+		if likes, err := likesOf(s, "ann", ""); err != nil || len(likes) > 0 || !reflect.DeepEqual(s.Head(), pairstore.Head{}) {
 			t.Errorf("a destroyed store has %v, %+v, %v", likes, s.Head(), err)
 		}
 		must(t, s.Close())
@@ -224,7 +255,7 @@ func TestReadsSeeWholeBatchesUntilClose(t *testing.T) {
 		must(t, s.Apply(generation("ann", 0), pairstore.Head{}))
 		var began, readers sync.WaitGroup
 		for _, read := range []func() ([]pairs.Row, error){
-			func() ([]pairs.Row, error) { return s.Likes(nil, "ann") },
+			func() ([]pairs.Row, error) { return likesOf(s, "ann", "") },
 			func() ([]pairs.Row, error) { rows := generation("ann", -1); return rows, s.Lookup(rows) },
 		} {
 			began.Add(1)

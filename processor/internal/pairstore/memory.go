@@ -2,6 +2,7 @@ package pairstore
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -93,21 +94,29 @@ func (s *memoryStore) Lookup(rows []pairs.Row) error {
 	return nil
 }
 
-func (s *memoryStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
+func (s *memoryStore) Likes(viewer, after string, see func(pairs.Row) bool) error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.user != s {
-		return to, state.ErrClosed
+		return state.ErrClosed
 	}
-	from := len(to)
+	type like struct { // with its rank, which would take most of the time of sorting
+		rank, slot int
+		video      string
+	}
+	var all []like
 	for video, slot := range s.index[viewer] {
-		if video != "" {
-			to = append(to, s.slots[slot])
+		if pairs.CompareVideos(after, video) < 0 {
+			all = append(all, like{pairs.Rank(video), slot, video})
 		}
 	}
-	// The order of a map would make a simulation unrepeatable.
-	slices.SortFunc(to[from:], func(a, b pairs.Row) int { return strings.Compare(a.Video, b.Video) })
-	return to, nil
+	slices.SortFunc(all, func(a, b like) int { return cmp.Or(a.rank-b.rank, strings.Compare(a.video, b.video)) })
+	for _, l := range all {
+		if !see(s.slots[l.slot]) {
+			break
+		}
+	}
+	return nil
 }
 
 func (s *memoryStore) MostPairs(viewer string) int {

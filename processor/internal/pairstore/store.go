@@ -24,8 +24,9 @@ type Store interface {
 	Head() Head
 	// Lookup fills in rows of which Viewer and Video are set. They may repeat, and come in any order.
 	Lookup(rows []pairs.Row) error
-	// Likes appends the pairs of a viewer, in no particular order.
-	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	// Likes passes the likes of a viewer to see, until that returns false. They come in the order of
+	// [pairs.CompareVideos], and begin after the given video, which may be empty. see must not call the store.
+	Likes(viewer, after string, see func(pairs.Row) bool) error
 	// MostPairs returns a number that the pairs of a viewer do not exceed. It reads nothing from the disk.
 	MostPairs(viewer string) int
 	// Scan looks at up to n rows from a cursor on, and returns the pairs among them that are of one of the videos,

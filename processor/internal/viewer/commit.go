@@ -18,7 +18,7 @@ import (
 const (
 	// backlogDelay is how long a task goes on with fetched intents after a commit. Larger transactions cost less.
 	backlogDelay = 200 * time.Millisecond
-	// mostRecords bounds a transaction, apart from an erasure or a parcel at its end.
+	// mostRecords bounds a transaction, apart from a step of an erasure or a parcel at its end.
 	mostRecords = mostRows / 4
 )
 
@@ -46,6 +46,9 @@ func (r *leader) commit(ctx context.Context) error {
 	if err := r.write(ctx, c); err != nil {
 		return err
 	}
+	if r.ledger.Stepping() {
+		r.steppedAt = r.storedAt
+	}
 	r.stage.Service.count(c)
 	r.Progress.Advance(c.Position.Next)
 	r.Progress.NoteResult()
@@ -68,6 +71,7 @@ func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
 		return err
 	}
 	r.storedAt = time.Now()
+	r.lists.forget(c.Rows)
 	r.show(&c.Position)
 	return nil
 }

@@ -32,9 +32,15 @@ func (r *leader) parse(ctx context.Context) error {
 		if !rec.Attrs.IsControl() {
 			e.Intent = r.intentOf(rec)
 			if at, ok := forwardedAt(rec); ok && e.Viewer != "" {
-				e.Sent, forwarded = at, true
+				e.Sent = at
 			}
 		}
+		erases := func(other ledger.Entry) bool { return other.Op == pairs.Erase && other.Viewer == e.Viewer }
+		if e.Sent > 0 && e.Op == pairs.Erase && slices.ContainsFunc(entries, erases) {
+			n = len(entries) // whether it continues an erasure shows once the other one is applied
+			break
+		}
+		forwarded = forwarded || r.mayYield(&e)
 		if e.Op == pairs.Add {
 			if err := r.leaveOutRemoved(ctx, &e); err != nil {
 				return err
@@ -142,12 +148,14 @@ func forwardedAt(rec *kgo.Record) (ms int64, ok bool) {
 	return 0, false
 }
 
+func (r *leader) mayYield(e *ledger.Entry) bool { return e.Sent > 0 && !r.ledger.Continues(e) }
+
 // dropOvertaken lets each forwarded entry yield to the later intents that have come before it. The result depends only
 // on the topic, so a replay repeats it.
 func (r *leader) dropOvertaken(ctx context.Context, entries []ledger.Entry) error {
 	forwards, since, end := make(map[string][]*ledger.Entry), int64(math.MaxInt64), int64(0)
 	for i := range entries {
-		if e := &entries[i]; e.Sent > 0 {
+		if e := &entries[i]; r.mayYield(e) {
 			forwards[e.Viewer], since, end = append(forwards[e.Viewer], e), min(since, e.Sent), e.Offset
 		}
 	}

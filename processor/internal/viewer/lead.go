@@ -21,14 +21,21 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// purgeRows is how many rows a purge looks at before intents get their turn.
-const purgeRows = 4096
+const (
+	// purgeRows is how many rows a purge looks at before intents get their turn.
+	purgeRows = 4096
+	// stepLostAfter is how far the handled intents may be past the request for an erasure's next step before that
+	// request counts as lost.
+	stepLostAfter = 30 * time.Second
+)
 
 // leader is a task that handles intents. While it commits, the reader fetches the next ones.
 type leader struct {
 	*follower
 	producer *commit.Producer
 	ledger   *ledger.Ledger
+	limits   ledger.Config
+	lists    *longLists
 
 	sub     *fetch.Subscription
 	fetched fetch.Fetched  // what is left of the last fetch
@@ -41,6 +48,7 @@ type leader struct {
 	written   int64     // offset of the last record that was committed to the changelog
 	writtenAt time.Time
 	storedAt  time.Time        // when the store had that record, too
+	steppedAt time.Time        // no step of an erasure was asked for since then
 	shown     view             // what readers see
 	goal      health.EndOffset // an end of the intents that is not committed yet; zero if there is none
 	asOf      time.Time        // all intents from before then are committed
@@ -185,6 +193,11 @@ func (r *leader) tick(ctx context.Context, end health.EndOffset) error {
 	if err := r.CheckHold(); err != nil {
 		return err
 	}
+	if len(r.shown.erasing) > 0 && !r.ledger.Stepping() && r.asOf.Sub(r.steppedAt) > stepLostAfter {
+		r.Log.Warn("the request for the next step of a viewer's erasure is lost: sending it again", "topic", r.intents)
+		r.ledger.RepeatSteps()
+		r.steppedAt = time.Now()
+	}
 	if time.Since(r.writtenAt) >= pairs.WriteEvery {
 		return r.commit(ctx)
 	}
@@ -212,7 +225,7 @@ func (r *leader) noteProgress() {
 func (r *leader) show(pos *pairs.Position) {
 	r.shown = view{
 		store: r.store, topic: pos.Topic, next: pos.Next, owners: pos.Owners, closed: slices.Clone(pos.Closed),
-		losses: r.Losses.All(),
+		erasing: slices.Clone(pos.Erasing), losses: r.Losses.All(), limits: r.limits, lists: r.lists,
 	}
 	r.stage.Service.pairs.WithLabelValues(strconv.Itoa(int(r.Partition))).Set(float64(pos.Pairs))
 }

@@ -2,7 +2,6 @@ package viewer
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -23,6 +22,8 @@ import (
 const (
 	// staleAfter is the age at which an answer is stale. An idle task learns once a second that it is current.
 	staleAfter = 5 * time.Second
+	// limitLingers is how long reads still name an hourly limit after its hour, for a like that came just before.
+	limitLingers = time.Minute
 	// maxQuery bounds a query, in bytes. JSON may take six bytes for one of an id.
 	maxQuery = pairs.MaxCheck*(6*likes.MaxVideoID+3) + 4<<10
 	// idleTimeout ends an upgraded connection without queries.
@@ -91,7 +92,7 @@ func (s *Service) read(ctx context.Context, q *pairs.Query) (a pairs.Answer, cod
 		return a, code, err
 	}
 	// If the view has been replaced meanwhile by that of a restore, the store may have had a part of a transaction.
-	if a, err = v.answer(q); err == nil && s.view(q.Partition).restoring() {
+	if a, err = v.answer(ctx, q); err == nil && s.view(q.Partition).restoring() {
 		err = errRestoring
 	}
 	if err != nil {
@@ -150,40 +151,54 @@ func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error)
 	}
 }
 
-func (v *view) answer(q *pairs.Query) (pairs.Answer, error) {
-	rows, err := v.rows(q)
+func (v *view) answer(ctx context.Context, q *pairs.Query) (a pairs.Answer, err error) {
+	a = pairs.Answer{AsOf: max(v.asOf.UnixMilli(), 0), Stale: time.Since(v.asOf) > staleAfter}
+	if len(q.Videos) == 0 {
+		a.Likes, a.More, err = v.page(ctx, q)
+	} else {
+		a.Likes, err = v.check(q)
+	}
+	if err == nil && q.Next > 0 && (len(q.Videos) == 0 || len(a.Likes) < len(q.Videos)) {
+		a.Limit, err = v.limit(q.Viewer)
+	}
 	if err != nil {
 		return pairs.Answer{}, fmt.Errorf("read the store of pairs: %w", err)
-	}
-	a := pairs.Answer{
-		Likes: []pairs.Liked{}, AsOf: max(v.asOf.UnixMilli(), 0), Stale: time.Since(v.asOf) > staleAfter,
-	}
-	list := len(q.Videos) == 0
-	for _, r := range rows {
-		liked := pairs.Liked{Video: r.Video, At: r.At}
-		closed := slices.Contains(v.closed, pairs.Closed{Video: r.Video}) // a purged video has no pairs
-		if r.Exists && !closed && (!list || q.After == nil || newestFirst(*q.After, liked) < 0) {
-			a.Likes = append(a.Likes, liked)
-		}
-	}
-	if list {
-		slices.SortFunc(a.Likes, newestFirst)
-		a.Likes, a.More = a.Likes[:min(len(a.Likes), q.Limit)], len(a.Likes) > q.Limit
 	}
 	return a, nil
 }
 
-func (v *view) rows(q *pairs.Query) ([]pairs.Row, error) {
-	if len(q.Videos) == 0 {
-		return v.store.Likes(nil, q.Viewer)
-	}
+// check returns those of a query's videos that the viewer likes.
+func (v *view) check(q *pairs.Query) ([]pairs.Liked, error) {
 	rows := make([]pairs.Row, len(q.Videos))
 	for i, video := range q.Videos {
 		rows[i] = pairs.Row{Viewer: q.Viewer, Video: video}
 	}
-	return rows, v.store.Lookup(rows)
+	if err := v.store.Lookup(rows); err != nil {
+		return nil, err
+	}
+	liked, erasure := []pairs.Liked{}, v.erasing.Of(q.Viewer)
+	for _, r := range rows {
+		if r.Exists && !v.isClosed(r.Video) && !erasure.Takes(r.At) {
+			liked = append(liked, pairs.Liked{Video: r.Video, At: r.At})
+		}
+	}
+	return liked, nil
 }
 
-func newestFirst(a, b pairs.Liked) int {
-	return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Video, b.Video))
+// isClosed reports whether the store may still have likes of an erased video.
+func (v *view) isClosed(video string) bool {
+	return slices.Contains(v.closed, pairs.Closed{Video: video})
+}
+
+// limit returns the limit that a viewer has reached, or nil.
+func (v *view) limit(viewer string) (*pairs.Limit, error) {
+	tally := []pairs.Row{{Viewer: viewer}}
+	if err := v.store.Lookup(tally); err != nil {
+		return nil, err
+	}
+	l := v.limits.Reached(tally[0])
+	if l != nil && l.Until > 0 && time.Since(time.UnixMilli(l.Until)) > limitLingers {
+		return nil, nil
+	}
+	return l, nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -120,7 +121,8 @@ func TestStoreThatDoesNotFit(t *testing.T) {
 				}
 				s.Stop()
 				s.withStore(func(store pairstore.Store) error {
-					rows, err := store.Likes(nil, "ann")
+					rows, _, err := store.Scan(nil, 100, nil)
+					rows = slices.DeleteFunc(rows, pairs.Row.IsTally)
 					if len(rows) != 2 || s.Log.With(tt.waits) == 0 {
 						t.Errorf("the store has %v; want both pairs, and %q in the log", rows, tt.waits)
 					}

@@ -37,7 +37,14 @@ func (t *viewerTask) lead(ctx context.Context) error {
 	if err := task.Recall(ctx, t.Task); err != nil { // reads must know which receipts are lost
 		return err
 	}
-	r := &leader{producer: producer, written: barrier.Offset, writtenAt: time.Now()}
+	r := &leader{
+		producer: producer, written: barrier.Offset, writtenAt: time.Now(), steppedAt: time.Now(),
+		lists: newLongLists(),
+		limits: ledger.Config{
+			Pane: t.Pane, PerHour: t.stage.Viewers.PerHour, MaxPairs: pairs.MaxPairs,
+			Step: t.stage.Viewers.ErasureStep, Pause: t.stage.Viewers.ErasurePause,
+		},
+	}
 	if err := t.restore(ctx, r, barrier, owners); err != nil {
 		return err
 	}
@@ -108,8 +115,7 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	} else {
 		err = r.catchUp(ctx, &s)
 	}
-	cfg := ledger.Config{Pane: t.Pane, PerHour: t.stage.Viewers.PerHour, MaxPairs: pairs.MaxPairs}
-	r.ledger = ledger.New(cfg.Sparing(rand.IntN), s.pos, t.store)
+	r.ledger = ledger.New(r.limits.Sparing(rand.IntN), s.pos, t.store)
 	r.ledger.Replay(s.replay)
 	return err
 }

@@ -33,7 +33,10 @@ type view struct {
 	asOf     time.Time       // and all from before this time
 	owners   int
 	closed   []pairs.Closed
+	erasing  pairs.Erasures
 	losses   offsetmeta.Losses
+	limits   ledger.Config
+	lists    *longLists
 	replaced chan struct{} // closed once there is a newer view
 }
 

@@ -33,9 +33,9 @@ func TestStandbyAppliesWholeTransactions(t *testing.T) {
 		wantPairs := func(want int) {
 			s.Helper()
 			s.Pass(2 * time.Second)
-			rows, err := s.task.store.Likes(nil, "ann")
-			s.Must(err)
-			s.Want("pairs", len(rows), want)
+			n := 0
+			s.Must(s.task.store.Likes("ann", "", func(pairs.Row) bool { n++; return true }))
+			s.Want("pairs", n, want)
 			s.Want("offset", standby.Next.Load(), s.End(likesTopic))
 		}
 		stop := s.Go(s.task.Attempt)

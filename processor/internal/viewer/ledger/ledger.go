@@ -22,7 +22,7 @@ import (
 // Rows has the committed rows, as pairstore.Store describes.
 type Rows interface {
 	Lookup(rows []pairs.Row) error
-	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	Likes(viewer, after string, see func(pairs.Row) bool) error
 	MostPairs(viewer string) int
 	Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error)
 }
@@ -30,8 +30,10 @@ type Rows interface {
 // Config has the limits of a ledger.
 type Config struct {
 	Pane     time.Duration
-	PerHour  int // new likes of one viewer in an hour, beyond which only a server may add more; 0 sets no limit
-	MaxPairs int // of one viewer
+	PerHour  int           // new likes of one viewer in an hour, apart from those that a server sends; 0 sets no limit
+	MaxPairs int           // of one viewer
+	Step     int           // the most likes that one Erase takes back; 0 means [pairs.ErasureStep]
+	Pause    time.Duration // between two steps; 0 means [pairs.ErasurePause]
 	// A viewer with fewer than Few pairs may lack a tally. Draw chooses the new pairs at which that is reviewed, and
 	// is not called if Few is 0. See [Config.Sparing].
 	Few  int
@@ -45,7 +47,7 @@ type Entry struct {
 	Epoch  int32
 	At     int64 // in Unix milliseconds
 
-	spared []string // the videos that an erasure leaves, since the viewer has liked them after it
+	spared map[string]bool // the videos that an erasure leaves, since the viewer has liked them after it
 }
 
 // YieldTo takes an intent of the viewer that was applied before a forwarded entry. If that intent was sent later, the
@@ -56,7 +58,10 @@ func (e *Entry) YieldTo(other pairs.Intent) {
 	case other.Op == pairs.Erase, e.Op != pairs.Erase && other.Video == e.Video:
 		e.Op = 0
 	case e.Op == pairs.Erase && other.Op == pairs.Like:
-		e.spared = append(e.spared, other.Video)
+		if e.spared == nil {
+			e.spared = make(map[string]bool)
+		}
+		e.spared[other.Video] = true
 	}
 }
 
@@ -95,7 +100,7 @@ func (r Result) String() string {
 type Changes struct {
 	Rows     []pairs.Row
 	Sums     []Sum
-	Forwards []pairs.Intent // of viewers that another partition owns
+	Forwards []pairs.Intent // of viewers that another partition owns, and the next steps of erasures
 	Position pairs.Position
 	Results  [results]int
 }
@@ -124,6 +129,10 @@ func New(cfg Config, pos pairs.Position, rows Rows) *Ledger {
 	for _, c := range pos.Closed {
 		l.closed[c.Video] = true
 	}
+	l.cfg.Step, l.cfg.Pause = cmp.Or(cfg.Step, pairs.ErasureStep), cmp.Or(cfg.Pause, pairs.ErasurePause)
+	// After a resize, an erasure follows its viewer as a forwarded intent.
+	moved := func(e pairs.Erasure) bool { return !l.owns(e.Viewer) }
+	l.pos.Erasing = slices.DeleteFunc(slices.Clone(pos.Erasing), moved)
 	l.beginPurge()
 	return l
 }
@@ -222,6 +231,11 @@ func (l *Ledger) owns(viewer string) bool {
 }
 
 func (l *Ledger) apply(e *Entry, row int32) error {
+	if len(l.pos.Erasing) > 0 && row >= 0 && e.Op != pairs.Erase {
+		if l.eraseAhead(row, e.At); e.Op == pairs.Move {
+			l.eraseAhead(l.rows.pair(e.Viewer, e.To), e.At)
+		}
+	}
 	switch {
 	case row == elsewhere:
 		if l.count(Forwarded); !l.silent {
@@ -288,12 +302,19 @@ func (l *Ledger) move(row int32, e *Entry) error {
 func (l *Ledger) like(row int32, at int64, byServer bool) error {
 	if room, err := l.hasRoom(row); err != nil || !room {
 		l.count(Full)
+		l.noteDropped(&l.pos.Dropped.Total, at)
 		return err
 	}
-	if tally := l.rows.tallyOf(row); tally.Exists {
+	if byServer && l.cfg.PerHour > 0 { // without a tally, it would pass for a click of this hour
+		if err := l.keepTally(l.rows.links[row].tally); err != nil {
+			return err
+		}
+	}
+	if tally := l.rows.tallyOf(row); tally.Exists && !byServer {
 		moveHour(tally, at)
-		if !byServer && l.cfg.PerHour > 0 && int(tally.Used) >= l.cfg.PerHour {
+		if l.cfg.PerHour > 0 && int(tally.Used) >= l.cfg.PerHour {
 			l.count(Limited)
+			l.noteDropped(&l.pos.Dropped.Hourly, at)
 			return nil
 		}
 		if at >= tally.At { // else the broker's clock has stepped back, and the like belongs to an earlier hour
@@ -304,6 +325,11 @@ func (l *Ledger) like(row int32, at int64, byServer bool) error {
 	l.sum(l.rows.rows[row].Video, at, +1, likes.Clicked)
 	l.count(Liked)
 	return nil
+}
+
+func (l *Ledger) noteDropped(count *int64, at int64) {
+	*count++
+	l.pos.Dropped.Last = max(l.pos.Dropped.Last, at)
 }
 
 // hasRoom reports whether the viewer of a row can have another pair. Pairs that wait for the purge do not count.
@@ -318,32 +344,11 @@ func (l *Ledger) hasRoom(row int32) (bool, error) {
 	return int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs, err
 }
 
-func (l *Ledger) erase(tally int32, e *Entry) error {
-	all, err := l.rows.pairsOf(tally)
-	if err == nil && len(e.spared) > 0 {
-		err = l.keepTally(tally)
-	}
-	if err != nil {
-		return err
-	}
-	for _, row := range all {
-		video := l.rows.rows[row].Video
-		if slices.Contains(e.spared, video) {
-			continue
-		}
-		if l.remove(row); !l.closed[video] {
-			l.sum(video, e.At, -1, likes.Clicked)
-		}
-	}
-	if r := l.rows.rows[tally]; r.Exists && len(e.spared) == 0 {
-		*l.rows.change(tally) = pairs.Row{Viewer: r.Viewer}
-	}
-	l.count(Erased)
-	return nil
-}
-
 func (l *Ledger) add(row int32, at int64) {
 	r := l.rows.change(row)
+	if e := l.pos.Erasing.Of(r.Viewer); e != nil {
+		at, e.Liked = max(at, e.Until+1), true
+	}
 	r.Exists, r.At = true, at
 	l.tally(row, +1)
 }

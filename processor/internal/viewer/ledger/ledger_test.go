@@ -30,18 +30,26 @@ func (m rows) Lookup(all []pairs.Row) error {
 	return nil
 }
 
-func (m rows) MostPairs(viewer string) int {
-	all, _ := m.Likes(nil, viewer)
-	return len(all)
-}
-
-func (m rows) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
-	for _, r := range m.sorted() {
-		if r.Viewer == viewer && !r.IsTally() {
-			to = append(to, r)
+func (m rows) MostPairs(viewer string) (n int) {
+	for k := range m {
+		if k.viewer == viewer && k.video != "" {
+			n++
 		}
 	}
-	return to, nil
+	return n
+}
+
+func (m rows) Likes(viewer, after string, see func(pairs.Row) bool) error {
+	all := slices.DeleteFunc(slices.Collect(maps.Values(m)), func(r pairs.Row) bool {
+		return r.Viewer != viewer || pairs.CompareVideos(r.Video, after) <= 0
+	})
+	slices.SortFunc(all, func(a, b pairs.Row) int { return pairs.CompareVideos(a.Video, b.Video) })
+	for _, r := range all {
+		if !see(r) {
+			break
+		}
+	}
+	return nil
 }
 
 func (m rows) Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error) {
@@ -88,6 +96,64 @@ type oracle struct {
 	shares     pairs.Shares
 	unshared   map[string]int64 // by video: pairs that came without a share, less those that went without one
 	added      int64
+	dropped    pairs.Dropped
+	erasing    map[string]*erasure
+	bygone     map[string]int64 // by viewer: an hour of which a like was removed too late to matter to its limit
+}
+
+// erasure is one that has steps left.
+type erasure struct {
+	sent, newest, stepped int64
+	left                  map[string]bool // videos
+}
+
+// erase takes a step of an erasure.
+func (o *oracle) erase(e ledger.Entry) {
+	now := o.erasing[e.Viewer]
+	if now == nil || now.sent != e.Sent {
+		now = &erasure{sent: cmp.Or(e.Sent, e.At), left: map[string]bool{}}
+		for k, at := range o.pairs {
+			if k.viewer == e.Viewer {
+				now.left[k.video], now.newest = true, max(now.newest, at)
+			}
+		}
+		o.erasing[e.Viewer], o.hour[e.Viewer], o.used[e.Viewer] = now, 0, 0
+	} else if since := e.At - now.stepped; since >= 0 && since < pairs.ErasurePause.Milliseconds() {
+		o.forwards = append(o.forwards, e.Intent)
+		return
+	}
+	now.stepped = e.At
+	left := slices.Sorted(maps.Keys(now.left))
+	for _, video := range left[:min(len(left), o.Step)] {
+		o.takeBack(key{e.Viewer, video}, e.At)
+	}
+	if len(now.left) == 0 {
+		delete(o.erasing, e.Viewer)
+	} else {
+		o.forwards = append(o.forwards, pairs.Intent{Op: pairs.Erase, Viewer: e.Viewer, Sent: now.sent})
+	}
+}
+
+// takeBack removes a like if an erasure has yet to do so.
+func (o *oracle) takeBack(k key, at int64) {
+	if e := o.erasing[k.viewer]; e != nil && e.left[k.video] {
+		delete(e.left, k.video)
+		delete(o.pairs, k)
+		o.change(k.video, at, -1, likes.Clicked)
+	}
+}
+
+// set adds a like, which is newer than all that are being erased.
+func (o *oracle) set(k key, at int64) {
+	if e := o.erasing[k.viewer]; e != nil {
+		at = max(at, e.newest+1)
+	}
+	o.pairs[k] = at
+}
+
+func (o *oracle) drop(count *int64, at int64) {
+	*count++
+	o.dropped.Last = max(o.dropped.Last, at)
 }
 
 // change notes that a pair was set or removed. Until sums name their kind, that changes no share.
@@ -109,11 +175,16 @@ func (o *oracle) sum(video string, at, sign int64, kind likes.Kind) {
 
 // add adds a pair of a parcel, and reports whether it could.
 func (o *oracle) add(r pairs.Row, at int64, kind likes.Kind) bool {
+	o.takeBack(key{r.Viewer, r.Video}, at)
 	_, has := o.pairs[key{r.Viewer, r.Video}]
-	if has || o.closed[r.Video] || o.full(r.Viewer) || pairs.Owner(r.Viewer, owners) != 0 {
+	if has || o.closed[r.Video] || pairs.Owner(r.Viewer, owners) != 0 {
 		return false
 	}
-	o.pairs[key{r.Viewer, r.Video}] = r.At
+	if o.full(r.Viewer) {
+		o.drop(&o.dropped.Total, at)
+		return false
+	}
+	o.set(key{r.Viewer, r.Video}, r.At)
 	o.added++
 	o.change(r.Video, at, 1, kind)
 	return true
@@ -131,21 +202,34 @@ func (o *oracle) full(viewer string) bool {
 
 func (o *oracle) apply(e ledger.Entry) {
 	k := key{e.Viewer, e.Video}
-	_, has := o.pairs[k]
+	o.takeBack(k, e.At)
+	o.takeBack(key{e.Viewer, e.To}, e.At)
+	liked, has := o.pairs[k]
+	if has && (e.Op == pairs.Unlike || e.Op == pairs.Move) && liked <= e.At-2*3_600_000 && liked/3_600_000 == o.hour[e.Viewer] {
+		o.bygone[e.Viewer] = o.hour[e.Viewer]
+	}
 	switch {
 	case e.Viewer != "" && pairs.Owner(e.Viewer, owners) != 0:
 		e.Sent = e.At
 		o.forwards = append(o.forwards, e.Intent)
-	case e.Op == pairs.Like && !has && !o.closed[e.Video] && !o.full(e.Viewer):
+	case e.Op == pairs.Like && (has || o.closed[e.Video]):
+	case e.Op == pairs.Like && o.full(e.Viewer):
+		o.drop(&o.dropped.Total, e.At)
+	case e.Op == pairs.Like && e.ByServer:
+		o.set(k, e.At)
+		o.change(e.Video, e.At, 1, likes.Clicked)
+	case e.Op == pairs.Like:
 		if h := e.At / 3_600_000; h > o.hour[e.Viewer] {
 			o.hour[e.Viewer], o.used[e.Viewer] = h, 0
 		}
-		if e.ByServer || o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
+		if o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
 			if e.At/3_600_000 == o.hour[e.Viewer] {
 				o.used[e.Viewer]++
 			}
-			o.pairs[k] = e.At
+			o.set(k, e.At)
 			o.change(e.Video, e.At, 1, likes.Clicked)
+		} else {
+			o.drop(&o.dropped.Hourly, e.At)
 		}
 	case e.Op == pairs.Unlike && has && e.Chore.Kind == likes.Other:
 		delete(o.pairs, k)
@@ -161,18 +245,15 @@ func (o *oracle) apply(e ledger.Entry) {
 		delete(o.pairs, k)
 		o.change(e.Video, e.At, -1, likes.Imported)
 	case e.Op == pairs.Erase:
-		for k := range o.pairs {
-			if k.viewer == e.Viewer {
-				delete(o.pairs, k)
-				o.change(k.video, e.At, -1, likes.Clicked)
-			}
-		}
-		o.hour[e.Viewer], o.used[e.Viewer] = 0, 0
+		o.erase(e)
 	case e.Op == pairs.Close:
 		o.closed[e.Video] = true
 		for k := range o.pairs {
 			if k.video == e.Video {
 				delete(o.pairs, k)
+				if now := o.erasing[k.viewer]; now != nil {
+					delete(now.left, k.video)
+				}
 				o.outside[e.Video]--
 				o.unshared[e.Video]--
 			}
@@ -259,6 +340,7 @@ type kafka struct {
 	sums      map[ledger.Sum]int64
 	forwards  []pairs.Intent
 	mark      int64 // on the last sum
+	intents   []ledger.Entry
 }
 
 type transaction struct {
@@ -275,6 +357,11 @@ func (k *kafka) commit(l *ledger.Ledger) {
 		k.mark = c.Position.Next
 	}
 	k.forwards = append(k.forwards, c.Forwards...)
+	for _, in := range c.Forwards {
+		if pairs.Owner(in.Viewer, c.Position.Owners) == c.Position.Partition {
+			k.intents = append(k.intents, ledger.Entry{Intent: in, Offset: int64(len(k.intents)), At: k.intents[len(k.intents)-1].At + 2000})
+		}
+	}
 	l.Committed()
 }
 
@@ -308,12 +395,20 @@ func TestAgainstOracle(t *testing.T) {
 			cfg.PerHour, cfg.MaxPairs = 0, len(videos)+1
 			cfg.Few, cfg.Draw = rapid.IntRange(1, 4).Draw(t, "few"), func() bool { return rapid.Bool().Draw(t, "review") }
 		}
+		cfg.Step = rapid.SampledFrom([]int{1, 1, 2, 4}).Draw(t, "step")
 		entries, lossy := drawEntries(t), rapid.Bool().Draw(t, "lossy")
 		first := pairs.Position{Owners: owners, Shares: rapid.SampledFrom([]pairs.Shares{pairs.Always, ""}).Draw(t, "shares")}
 		k := &kafka{changelog: []transaction{{position: first.Encode()}}, sums: map[ledger.Sum]int64{}}
 		l := k.restart(t, cfg, 1)
+		arrive := func(n int) { // so the steps of erasures come between the other intents
+			for ; n > 0 && len(entries) > 0; n, entries = n-1, entries[1:] {
+				entries[0].Offset = int64(len(k.intents))
+				k.intents = append(k.intents, entries[0])
+			}
+		}
 		apply := func(most int) {
-			rest := entries[l.Mark().Next:]
+			arrive(max(0, int(l.Mark().Next)+most-len(k.intents)))
+			rest := k.intents[l.Mark().Next:]
 			_, err := l.Apply(rest[:min(most, len(rest))], 5)
 			must(t, err)
 		}
@@ -331,8 +426,8 @@ func TestAgainstOracle(t *testing.T) {
 				l = k.restart(t, cfg, max(1, len(k.changelog)-rapid.IntRange(1, 5).Draw(t, "lost")))
 			}
 		}
-		for l.Dirty() || l.Purging() || l.Mark().Next < int64(len(entries)) {
-			if apply(ledger.MaxEntries); l.Purging() {
+		for l.Dirty() || l.Purging() || len(entries) > 0 || l.Mark().Next < int64(len(k.intents)) {
+			if apply(rapid.SampledFrom([]int{3, 10, ledger.MaxEntries}).Draw(t, "n")); l.Purging() {
 				must(t, l.Purge(3))
 			}
 			k.commit(l)
@@ -341,9 +436,9 @@ func TestAgainstOracle(t *testing.T) {
 		o := &oracle{
 			Config: cfg, pairs: map[key]int64{}, hour: map[string]int64{}, used: map[string]int64{}, closed: map[string]bool{},
 			parcels: map[[16]byte]int64{}, sums: map[ledger.Sum]int64{}, outside: map[string]int64{},
-			shares: first.Shares, unshared: map[string]int64{},
+			shares: first.Shares, unshared: map[string]int64{}, erasing: map[string]*erasure{}, bygone: map[string]int64{},
 		}
-		for _, e := range entries {
+		for _, e := range k.intents {
 			o.apply(e)
 		}
 		k.compare(t, o, l.Changes().Position)
@@ -381,6 +476,9 @@ func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 			shares[s.Video] += n
 		}
 	}
+	if len(pos.Erasing)+len(o.erasing) > 0 || pos.Dropped != o.dropped {
+		t.Errorf("the position is %+v, want no erasure, and the dropped likes %+v", pos, o.dropped)
+	}
 	if pos.Shares != o.shares || pos.Added != o.added {
 		t.Errorf("the position is %+v, want the shares %q and %d added pairs", pos, o.shares, o.added)
 	}
@@ -406,7 +504,7 @@ func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 				used++
 			}
 		}
-		if used != o.used[v] && o.hour[v] > 0 {
+		if used != o.used[v] && o.hour[v] > o.bygone[v] && o.PerHour > 0 {
 			t.Errorf("%s has used %d likes, want %d; the tally is %v", v, used, o.used[v], tally)
 		}
 	}

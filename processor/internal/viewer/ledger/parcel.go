@@ -26,6 +26,7 @@ func (l *Ledger) unpack(e *Entry) error {
 		if l.closed[r.Video] {
 			continue
 		}
+		l.eraseAhead(places[i], e.At)
 		room, err := l.admits(places[i], r.At, e.At)
 		switch {
 		case err != nil:
@@ -48,6 +49,9 @@ func (l *Ledger) admits(row int32, liked, now int64) (bool, error) {
 		return false, nil
 	}
 	room, err := l.hasRoom(row)
+	if !room {
+		l.noteDropped(&l.pos.Dropped.Total, now)
+	}
 	if room && err == nil && isRecent(liked, now) { // without a tally, it would pass for a click of this hour
 		err = l.keepTally(l.rows.links[row].tally)
 	}

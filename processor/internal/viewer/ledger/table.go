@@ -68,18 +68,19 @@ func (t *table) loadPairs(rows []pairs.Row) ([]int32, error) {
 	return places, t.load()
 }
 
-// pairsOf returns the pairs that a viewer has now.
-func (t *table) pairsOf(tally int32) (all []int32, err error) {
-	committed, err := t.committed.Likes(nil, t.rows[tally].Viewer)
-	if err == nil {
-		_, err = t.loadPairs(committed)
-	}
+// likesOf passes on the likes that a viewer has now. First come those after a video that only the store has, in its
+// order, until see returns false. Then come all that the table holds, in any order.
+func (t *table) likesOf(tally int32, after string, see func(r pairs.Row, held bool) bool) error {
+	err := t.committed.Likes(t.rows[tally].Viewer, after, func(r pairs.Row) bool {
+		_, held := t.pairs[pairKey{tally, r.Video}]
+		return held || see(r, false)
+	})
 	for i := t.links[tally].next; i != noRow; i = t.links[i].next {
 		if t.rows[i].Exists {
-			all = append(all, i)
+			see(t.rows[i], true)
 		}
 	}
-	return all, err
+	return err
 }
 
 // tallyOf returns the tally of a pair's viewer. Like that of change, the result is valid until a row is added.

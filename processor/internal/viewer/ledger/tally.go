@@ -6,7 +6,7 @@ import (
 	"distributed-counter/internal/format/pairs"
 )
 
-// A tally has what the limits need to know about a viewer: the number of pairs, and the likes in the latest hour. A
+// A tally has what the limits need to know about a viewer: the number of pairs, and the clicks in the latest hour. A
 // tally that exists is exact. But writing one with each like doubles the rows, and most viewers need none: they are far
 // from both limits, and their pairs tell the same numbers.
 //
@@ -35,7 +35,8 @@ func (c Config) Sparing(randomBelow func(n int) int) Config {
 // review comes before each new pair. It may give the viewer a tally, or take a needless one away.
 func (l *Ledger) review(tally int32) error {
 	t := l.rows.rows[tally]
-	if l.cfg.Few == 0 || l.pos.Shares == "" { // until shares are recorded, a successor may need all tallies
+	// Until shares are recorded, a successor may need all tallies. During an erasure, the likes misstate the hour.
+	if l.cfg.Few == 0 || l.pos.Shares == "" || l.pos.Erasing.Of(t.Viewer) != nil {
 		return l.keepTally(tally)
 	}
 	if int(t.Pairs) >= l.cfg.Few || !l.cfg.Draw() {
@@ -74,24 +75,25 @@ func (t *table) hasFewer(tally int32, n int) bool {
 // recount returns the tally that a viewer's pairs tell.
 func (t *table) recount(tally int32) (pairs.Row, error) {
 	counted := pairs.Row{Viewer: t.rows[tally].Viewer, Exists: true}
-	count := func(r *pairs.Row) {
+	err := t.likesOf(tally, "", func(r pairs.Row, _ bool) bool {
 		counted.Pairs++
 		if moveHour(&counted, r.At); r.At >= counted.At {
 			counted.Used++
 		}
-	}
-	committed, err := t.committed.Likes(nil, counted.Viewer)
-	for i := range committed {
-		if _, held := t.pairs[pairKey{tally, committed[i].Video}]; !held {
-			count(&committed[i])
-		}
-	}
-	for i := t.links[tally].next; i != noRow; i = t.links[i].next {
-		if t.rows[i].Exists {
-			count(&t.rows[i])
-		}
-	}
+		return true
+	})
 	return counted, err
+}
+
+// Reached returns the limit at which a viewer's tally stands, or nil. An hourly limit may have ended already.
+func (c Config) Reached(tally pairs.Row) *pairs.Limit {
+	switch {
+	case int(tally.Pairs) >= c.MaxPairs:
+		return &pairs.Limit{Likes: c.MaxPairs}
+	case c.PerHour > 0 && int(tally.Used) >= c.PerHour:
+		return &pairs.Limit{Likes: c.PerHour, Until: tally.At + hour}
+	}
+	return nil
 }
 
 // moveHour begins a new hour in a tally, if a time lies after its present one.
