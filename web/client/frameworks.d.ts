@@ -28,6 +28,8 @@ export type LikeButtonProps = {
   live?: 'on' | 'off' | undefined
   'delayed-text'?: string | undefined
   'failed-text'?: string | undefined
+  'hourly-limit-text'?: string | undefined
+  'total-limit-text'?: string | undefined
   'refused-text'?: string | undefined
   'signed-out-text'?: string | undefined
   'ticket-text'?: string | undefined

@@ -17,6 +17,7 @@ class Servers {
   readonly asked: string[] = []
   answer: (request: string, token: string | undefined) => Promise<Response> | Response | undefined = () => undefined
   refuses = false
+  limit: { kind: string } | undefined
   guests: number | undefined // how many were made, if guests are on
   api = 'http://api.example'
   serial = 0 // of the guests' tokens that are accepted; it stands for the site's secret
@@ -39,7 +40,7 @@ class Servers {
     const ids = [...(query.get('ids')?.split(',') ?? []), ...query.getAll('id')]
     const rest = [...this.pairs].sort().filter((pair) => pair.startsWith(`${who} `) && pair > (query.get('cursor') ?? ''))
     const [likes, cursor] = [rest.slice(0, 2).map((pair) => ({ id: pair.split(' ')[1] })), rest[2] && rest[1]]
-    if (method === 'GET') return Response.json({ liked: ids.filter((each) => this.pairs.has(`${who} ${each}`)), likes, cursor, stale: false })
+    if (method === 'GET') return Response.json({ liked: ids.filter((each) => this.pairs.has(`${who} ${each}`)), likes, cursor, stale: false, limit: this.limit })
     if (method === 'PUT' && !this.refuses) this.pairs.add(`${who} ${id}`)
     if (method === 'DELETE') for (const pair of this.pairs) if (id ? pair === `${who} ${id}` : pair.startsWith(`${who} `)) this.pairs.delete(pair)
     return Response.json({ receipt: `r${++this.#receipts}` }, { status: 202 })

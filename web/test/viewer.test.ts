@@ -59,6 +59,14 @@ test.for([
   expect(shown()).toMatchObject({ liked: false, total: 7, pending: false, error: { kind } })
 })
 
+test('the error of a refused like names the limit', async () => {
+  const { viewer } = open()
+  Object.assign(servers, { refuses: true, limit: { kind: 'hourly' } })
+  const click = viewer.like('cat').catch((error: unknown) => error)
+  await pass()
+  expect(await click).toMatchObject({ kind: 'refused', limit: 'hourly' })
+})
+
 test('a write waits for Retry-After, and a receipt that is refused is left out', async () => {
   const { viewer, shown } = open({ name: 'a/b' })
   await pass()

@@ -28,13 +28,17 @@ const visible = `(nth) => {
 
 inBrowsers({ main: true }, (browser) => {
   test.for([[360, 'light'], [360, 'dark'], [1000, 'light'], [1000, 'dark']] as const)('each message shows at %d pixels, %s', async ([width, scheme]) => {
-    await site.tab.resize(width, 480)
+    await site.tab.resize(width, 720)
     await site.visit(`<style>:root { color-scheme: ${scheme} } div { margin-bottom: 4em; border: 1px solid }</style>
       <div><like-button video="out"></like-button></div>
       <div style="overflow: hidden; transform: scale(1); text-align: right"><like-button video="delayed" style="min-width: 0"></like-button></div>
       <div dir="rtl"><like-button video="failed"></like-button></div>
+      <div><like-button video="hourly"></like-button></div>
+      <div><like-button video="total"></like-button></div>
       <like-button video="refused" style="position: fixed; bottom: 0"></like-button>`)
-    const faults = [answering(/^PUT.*delayed/, 503), answering(/^PUT.*failed/, 403), answering(/^PUT.*refused/, 202, '{"receipt":"none"}'), answering(/no-guests/, 200)]
+    const faults = [answering(/^PUT.*delayed/, 503), answering(/^PUT.*failed/, 403), answering(/^PUT.*refused/, 202, '{"receipt":"none"}'), answering(/no-guests/, 200),
+      ...['hourly', 'total'].flatMap((kind) => [answering(new RegExp(`^PUT.*${kind}`), 202, `{"receipt":"${kind}"}`),
+        answering(new RegExp(`^GET.*/likes.*after=${kind}`), 200, JSON.stringify({ liked: [], limit: { kind } }))])]
     site.fault = (request, answer) => faults.some((fault) => fault(request, answer))
     await site.signIn()
     await site.tab.run(`{
@@ -42,10 +46,11 @@ inBrowsers({ main: true }, (browser) => {
       first.viewer = new Viewer({ gateway: '${site.gateway}/no-guests', counter })
       window.setTimeout = (run, wait, ...rest) => wait !== 10000 && later(run, wait, ...rest) // messages stay
     } 0`)
-    await site.shows('0 0 0 0')
-    for (const nth of [0, 1, 2, 3]) await site.click(nth)
-    await site.until(`[shown(), ...[0, 1, 2, 3].map(${visible})]`,
-      ['0 ♥1 0 0', 'Sign in to like.', 'Not sent yet. It will be sent later.', 'Not saved. Try again.', 'This like was not counted.']).finally(async () => {
+    await site.shows('0 0 0 0 0 0')
+    for (const nth of [0, 1, 2, 3, 4, 5]) await site.click(nth)
+    await site.until(`[shown(), ...[0, 1, 2, 3, 4, 5].map(${visible})]`,
+      ['0 ♥1 0 0 0 0', 'Sign in to like.', 'Not sent yet. It will be sent later.', 'Not saved. Try again.',
+        'Not counted: too many likes in this hour.', 'Not counted: you have too many likes.', 'This like was not counted.']).finally(async () => {
       mkdirSync(shots, { recursive: true })
       await site.tab.run('frame().then(frame)')
       await site.tab.shoot(`${shots}messages-${browser}-${width}-${scheme}`)

@@ -1,7 +1,7 @@
 // The logic of a like button. It has no I/O, clock or randomness of its own. Times are in milliseconds.
 // choice.md has the table of its states.
 
-import { isOfTicket, LikeError } from './like-error.js'
+import { isOfTicket, LikeError, type LikeLimit, notCounted } from './like-error.js'
 
 /** A press of the button. `at` orders the clicks of a browser's tabs. With `until`, it is tried up to that time. */
 export type Click = { liked: boolean; at: number; until?: number }
@@ -290,7 +290,7 @@ export class Choice {
    * Takes in the answer to a read that was sent at the time `sent`, or its error. The answer is `abandoned` if it was
    * read without its receipt, which no gateway ever accepted. Reports whether the answer still counted.
    */
-  read(step: Read, result: { liked: boolean; stale: boolean; abandoned?: boolean } | LikeError, sent: number, now: number): boolean {
+  read(step: Read, result: { liked: boolean; stale: boolean; abandoned?: boolean; limit?: LikeLimit | undefined } | LikeError, sent: number, now: number): boolean {
     if (step !== this.#reading) return false
     this.#reading = undefined
     this.#readError = result instanceof LikeError ? result : undefined
@@ -305,7 +305,7 @@ export class Choice {
       if (result.abandoned && this.#receipts.length === 0 && result.liked !== this.#known) {
         this.#clickError = new LikeError('failed', 'the click could not be confirmed')
       }
-      if (this.#receipts.length === 0) this.#learn(result.liked, sent, now)
+      if (this.#receipts.length === 0) this.#learn(result.liked, result.limit, sent, now)
       else this.#readAt = 0
     }
     return true
@@ -324,7 +324,7 @@ export class Choice {
     this.#write()
   }
 
-  #learn(liked: boolean, sent: number, now: number): void {
+  #learn(liked: boolean, limit: LikeLimit | undefined, sent: number, now: number): void {
     const undone = this.#click?.liked === !liked
     this.#known = liked
     // The read that finds a late write may itself be delayed, hence the margin.
@@ -335,7 +335,7 @@ export class Choice {
       this.#writeAt = Math.max(this.#writeAt, now + this.#pause(this.#writes, 0))
       return this.#write()
     }
-    if (undone && !liked && this.pending) this.#clickError = new LikeError('refused', 'the like was not counted; the viewer may be at a limit')
+    if (undone && !liked && this.pending) this.#clickError = notCounted(limit)
     if (!undone) this.#writes = 0
     if (this.#lost.some((lost) => lost.liked !== liked)) this.#readAt = now + watchEvery
     this.#stage = 'idle'

@@ -1,7 +1,7 @@
 import { defaultViewerOf, isDefault } from './default-viewers.js'
 import { draw, heartIcon, isOff, isOn, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
-import { isOfTicket, type LikeError, type LikeErrorKind } from './like-error.js'
+import { isOfTicket, type LikeError, type LikeErrorKind, type LikeLimit } from './like-error.js'
 import { logOnce } from './log.js'
 import { Message, messageLook } from './message.js'
 import { VideoElement } from './video-element.js'
@@ -30,9 +30,11 @@ const look =
   '@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}' +
   '@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}'
 
-const texts: Record<LikeErrorKind | 'delayed', string> = {
+const texts: Record<LikeErrorKind | 'delayed' | `${LikeLimit}-limit`, string> = {
   delayed: 'Not sent yet. It will be sent later.',
   failed: 'Not saved. Try again.',
+  'hourly-limit': 'Not counted: too many likes in this hour.',
+  'total-limit': 'Not counted: you have too many likes.',
   refused: 'This like was not counted.',
   'signed-out': 'Sign in to like.',
   ticket: 'Reload the page to like.',
@@ -242,7 +244,7 @@ export class LikeButtonElement extends VideoElement {
     const flipped = !liked !== !last.liked
     if (flipped || !delayed !== !last.delayed || (isOfTicket(error) !== isOfTicket(last.error) && (delayed || !error))) this.#sayDelay()
     // A click of an earlier page has no promise that would tell of its end.
-    if (flipped && last.pending && !pending && error && 'kind' in error) this.#say(this.#text((error as LikeError).kind))
+    if (flipped && last.pending && !pending && error && 'kind' in error) this.#sayWhy(error as LikeError)
     if (error && error.message !== last.error?.message) report(this, error)
   }
 
@@ -267,7 +269,7 @@ export class LikeButtonElement extends VideoElement {
       if (kind === 'signed-out' && !this.dispatchEvent(new CustomEvent('signedout', { bubbles: true, composed: true, cancelable: true }))) return
       if (remedy) logOnce('warn', remedy)
       if (kind === 'failed' && this.#state.signedOut) report(this, error) // the state of nobody has no error
-      this.#say(this.#text(kind))
+      this.#sayWhy(error)
     })
   }
 
@@ -276,6 +278,12 @@ export class LikeButtonElement extends VideoElement {
     const { delayed, error } = this.#state
     const stuck = isOfTicket(error) && !this.#followed.viewer?.counter.tickets.renewal
     this.#say(delayed ? this.#text(stuck ? 'ticket' : 'delayed') : '')
+  }
+
+  /** Tells why a click had no effect. A page's own `refused-text` wins over our texts of limits, for its language. */
+  #sayWhy({ kind = 'failed', limit }: LikeError): void {
+    const own = (name: string) => this.getAttribute(`${name}-text`)
+    this.#say((limit && (own(`${limit}-limit`) ?? own(kind) ?? texts[`${limit}-limit`])) ?? this.#text(kind))
   }
 
   #text(kind: keyof typeof texts): string {

@@ -5,6 +5,9 @@
  */
 export type LikeErrorKind = 'signed-out' | 'refused' | 'ticket' | 'failed'
 
+/** A limit of a viewer's likes: that of one hour, or that of all of them. */
+export type LikeLimit = 'hourly' | 'total'
+
 /** The error of a Viewer. Its message is for developers, not for viewers. */
 export class LikeError extends Error {
   readonly kind: LikeErrorKind
@@ -14,6 +17,8 @@ export class LikeError extends Error {
   readonly status: number | undefined
   /** With 'signed-out': what the site lacks, if signing in would not help either. */
   declare remedy?: string
+  /** With 'refused': the limit that the viewer has reached, if that is the reason. */
+  declare limit?: LikeLimit
 
   constructor(kind: LikeErrorKind, reason: string, retryAfter?: number, status?: number) {
     super(`like counter: ${reason}`)
@@ -22,6 +27,10 @@ export class LikeError extends Error {
     this.status = status
   }
 }
+
+/** Returns the error of a like that was stored, but not counted. */
+export const notCounted = (limit: LikeLimit | undefined, retryAfter?: number): LikeError =>
+  Object.assign(new LikeError('refused', `the like was not counted${limit ? `: the viewer is at the ${limit} limit` : ''}`, retryAfter), limit && { limit })
 
 /** Reports whether an error says that a video needs a new ticket. */
 export const isOfTicket = (error: Error | undefined): boolean => (error as LikeError | undefined)?.kind === 'ticket'

@@ -1,5 +1,5 @@
 import { listed } from './ids.js'
-import { LikeError } from './like-error.js'
+import { LikeError, type LikeLimit } from './like-error.js'
 import { pathOf } from './requests.js'
 import type { Session } from './session.js'
 import { ticketQuery } from './tickets.js'
@@ -43,10 +43,10 @@ export class Pairs {
   }
 
   /** Returns those of some videos that the viewer likes, after the write of a receipt. */
-  async check(ids: readonly string[], after: string | undefined): Promise<{ liked: string[]; stale: boolean }> {
-    const { liked, stale } = await this.get<{ liked: unknown; stale: boolean }>(listed(ids), after)
+  async check(ids: readonly string[], after: string | undefined): Promise<{ liked: string[]; stale: boolean; limit: LikeLimit | undefined }> {
+    const { liked, stale, limit } = await this.get<{ liked: unknown; stale: boolean; limit?: { kind: LikeLimit } }>(listed(ids), after)
     if (!Array.isArray(liked)) throw new LikeError('failed', 'the answer of the gateway has no list of videos')
-    return { liked, stale }
+    return { liked, stale, limit: limit?.kind }
   }
 
   /** Reads the viewer's likes after the write of a receipt, or without the receipt if that is no longer valid. */

@@ -8,7 +8,7 @@ import { guest } from './guest.js'
 import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Recents, Watches } from './kept.js'
-import { LikeError } from './like-error.js'
+import { LikeError, notCounted } from './like-error.js'
 import { logOnce } from './log.js'
 import { limitedFor, Move, type Moving } from './move.js'
 import { page } from './page.js'
@@ -18,7 +18,7 @@ import type { Freshness } from './types.js'
 import { announce, holdForTab, isLive, isUnwatched, keptFor, newVideo, recall, recountAt, release, storeClick, storeLastTotal, storeRecent, storeWatch, type LikeState, type Video } from './video.js'
 
 export { LikeError }
-export type { LikeErrorKind } from './like-error.js'
+export type { LikeErrorKind, LikeLimit } from './like-error.js'
 export type { TokenSource, ViewerOptions } from './session.js'
 export type { LikeState }
 
@@ -355,8 +355,8 @@ export class Viewer {
       if (!valid) this.#finishMove = finish
       this.#tell(id, { receipt })
       this.#hear(id, { receipt })
-      const { liked } = await this.#pairs.check([id], receipt)
-      if (!liked.includes(id)) throw new LikeError('refused', 'the viewer may be at a limit', limitedFor)
+      const { liked, limit } = await this.#pairs.check([id], receipt)
+      if (!liked.includes(id)) throw notCounted(limit, limitedFor)
       this.#finishMove = undefined
     } catch (error) {
       // After other failures the viewer may have the like. Firefox and WebKit abort requests before `pagehide`.
@@ -477,7 +477,7 @@ export class Viewer {
     const answer = await this.#pairs.check(ids, after).catch((error: LikeError) => error)
     const abandoned = !!after && this.#pairs.abandoned(after, sent)
     for (const id of ids) {
-      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id) || !!this.#move?.keeps(id), stale: answer.stale, abandoned }
+      const result = answer instanceof LikeError ? answer : { ...answer, liked: answer.liked.includes(id) || !!this.#move?.keeps(id), abandoned }
       const video = this.#videos.get(id)
       if (!video) continue
       const { choice, count, choice: { liked } } = video
