@@ -265,7 +265,6 @@ func (o *pairOracle) unlike(r *seen, who, video string, k kind) {
 func (o *pairOracle) addParcel(r *seen) {
 	k, _ := choreOf(r, []kind{imported, moved}[r.Value[1+8]])
 	o.eachPair(r.Value[1+8+1:], func(who, video string, at int64) {
-		o.takeBack(r, who, video)
 		switch {
 		case o.likes(who, video):
 			o.counters.add("imported pairs that were known")
