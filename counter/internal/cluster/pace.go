@@ -15,31 +15,30 @@ const longestRest = 5 * time.Second
 
 // A Pacer spaces the large rounds of a command. A command waits only for the stage that takes a round, but a backlog in
 // the later stages would delay visitors' likes. So a round begins only when COUNT has sent the running counts of the
-// round before the last. The last one keeps the stages busy meanwhile.
+// last one. With two rounds under way, a command is no faster, and visitors wait twice as long.
 type Pacer struct {
 	Cluster *Cluster
 
-	ends [2]kadm.ListedOffsets // of the repartition topic, after the last round but one, and after the last
+	ends kadm.ListedOffsets // of the repartition topic, after the last round
 }
 
 // Round waits until it is the turn of another round, and runs it. A look at COUNT that fails only costs the rest.
 func (p *Pacer) Round(ctx context.Context, run func() error) error {
-	if p.ends[0] != nil {
-		_ = wait.Until(ctx, 50*time.Millisecond, longestRest, func() (bool, error) { return p.sent(ctx, p.ends[0]) })
+	if p.ends != nil {
+		_ = wait.Until(ctx, 50*time.Millisecond, longestRest, func() (bool, error) { return p.sent(ctx) })
 	}
 	if err := run(); err != nil {
 		return err
 	}
-	ends, _ := p.Cluster.Admin.ListEndOffsets(ctx, p.Cluster.Topics.Repartition)
-	p.ends = [2]kadm.ListedOffsets{p.ends[1], ends}
+	p.ends, _ = p.Cluster.Admin.ListEndOffsets(ctx, p.Cluster.Topics.Repartition)
 	return ctx.Err()
 }
 
-// sent reports whether COUNT's running counts include all sums before the given ends.
-func (p *Pacer) sent(ctx context.Context, ends kadm.ListedOffsets) (bool, error) {
+// sent reports whether COUNT's running counts include all sums of the last round.
+func (p *Pacer) sent(ctx context.Context) (bool, error) {
 	offsets, err := offsetmeta.Fetch(ctx, p.Cluster.Admin, p.Cluster.CountGroup())
 	all := true
-	ends.Each(func(end kadm.ListedOffset) {
+	p.ends.Each(func(end kadm.ListedOffset) {
 		if sent := offsets[end.Topic][end.Partition].Sent; sent != nil && *sent < end.Offset {
 			all = false
 		}

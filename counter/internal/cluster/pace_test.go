@@ -33,7 +33,7 @@ func TestPacerFollowsCount(t *testing.T) {
 		synctest.Wait()
 		p, start := Pacer{Cluster: c}, time.Now()
 		var began []int
-		for range 5 {
+		for range 4 {
 			err := p.Round(t.Context(), func() error {
 				began = append(began, int(time.Since(start).Seconds()))
 				kafkatest.Produce(t, cl, &kgo.Record{Topic: topics.Repartition})
@@ -43,7 +43,7 @@ func TestPacerFollowsCount(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if want := []int{0, 0, 2, 4, 9}; !slices.Equal(began, want) {
+		if want := []int{0, 2, 4, 9}; !slices.Equal(began, want) {
 			t.Errorf("the rounds began after %v seconds, want %v", began, want)
 		}
 	})
