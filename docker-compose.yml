@@ -175,7 +175,7 @@ services:
     ports: ["${PUBLISH_ON:-127.0.0.1}:${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 
-  # This service carries out the requests of POST /erasures: see docs/reference/erasures.md.
+  # This service carries out the requests of POST /erasures: see docs/reference/maintenance.md#run-the-eraser.
   eraser:
     <<: *program
     image: distributed-counter/counter

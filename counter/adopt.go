@@ -91,8 +91,8 @@ func adoptionText(plan *adopt.Adoption) string {
 		lines = nil
 	}
 	if plan.Pairs != nil {
-		lines = append(lines, fmt.Sprintf("The copy has %s. Totals may differ from the pairs until you run counter repair.",
-			terminal.Count(*plan.Pairs, "pair[s]")))
+		lines = append(lines, fmt.Sprintf("The copy has %s. Totals may differ from them until you run counter repair.",
+			terminal.Count(*plan.Pairs, "like[s] of [a viewer|viewers]")))
 	}
 	for _, m := range plan.Missing {
 		lines = append(lines, fmt.Sprintf("%s lacks final counts of the windows from %s to %s. They will not be written again, but their likes are in the totals.", m.Topic, local(m.From), local(m.Until)))

@@ -204,7 +204,7 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 			}
 		})
 	}
-	ofFiles := strings.Split(fromManual(t, "reference/doubts.md"), "\n## ")[1]
+	ofFiles := strings.Split(fromManual(t, "reference/commands.md"), "\n### ")[1]
 	for _, m := range regexp.MustCompile("(?m)^\\| `(\\w+)` ").FindAllStringSubmatch(ofFiles, -1) {
 		if !slices.Contains(met, doubt.Code(m[1])) {
 			t.Errorf("no case follows the advice of %s", m[1])

@@ -34,21 +34,23 @@ The audit may run while likes come in. It first reads the processors' progress, 
 then checks the final counts that must have been published up to that point. It
 changes nothing, and reads as fast as the brokers allow. It needs memory for each
 video, and for each idempotency key within COUNTER_DEDUPE_WINDOW. If --videos has too
-little room for them, it checks only some of the videos, and says so.
+little room for them, it checks only some of the videos, and says so. If processors
+have no disk, it also holds up to twice their COUNTER_DEDUPE_MIB. In a new fleet, it
+waits up to 30 seconds for each task's first commit.
 
 Write times as 2026-12-17T03:00:00Z, 03:00 (today) or 2h (ago). They are rounded to
 the boundaries of the longest windows. Records that Kafka's retention has deleted
 are not audited. The first line of the result shows the period that was audited.
 
-With --viewers, the audit checks instead that the total of each video equals its
-pairs plus its other likes. Until the viewers' shares are recorded, a video whose
-total differs is listed as undecided. This audit waits for no window, and is exact
-while likes come in. It sorts in TMPDIR, which needs room for one uncompressed
+With --viewers, the audit checks instead that the total of each video equals the number
+of viewers who like it, plus its other likes. Until the viewers' shares are recorded,
+a video whose total differs is listed as undecided. This audit waits for no window, and
+is exact while likes come in. It sorts in TMPDIR, which needs room for one uncompressed
 partition of viewer_likes, and for a few numbers per video.
 
 The exit status is 1 if anything is not exact, such as a lost like or a wrong total.
 With --output json, the member "findings" lists each difference with its video and
-window. docs/reference/audit.md explains the verdicts and the rare cases.`,
+window. docs/reference/maintenance.md#audit explains the verdicts and the rare cases.`,
 		Example: "  counter audit --since 2h\n  counter audit --viewers\n  counter audit --output json | jq .findings",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {

@@ -66,8 +66,8 @@ func viewersAuditLines(r *audit.ViewersReport, pairsTopic string, s terminal.Scr
 		verdict = s.Paint(terminal.Yellow, "NO FAULT FOUND, BUT NO PROOF")
 	}
 	grid := terminal.Grid{Columns: []terminal.Column{{Right: true}, {}}}
-	grid.Add(thousands(r.Pairs), terminal.Agree(r.Pairs, "pair[s], of ")+terminal.Count(r.Viewers, "viewer[s]"))
-	grid.Add(thousands(r.Equal), terminal.Agree(r.Equal, "video[s] whose viewers' share equals [its|their] pairs"))
+	grid.Add(thousands(r.Pairs), terminal.Agree(r.Pairs, "like[s], of ")+terminal.Count(r.Viewers, "viewer[s]"))
+	grid.Add(thousands(r.Equal), terminal.Agree(r.Equal, "video[s] whose viewers' share equals the viewers who like [it|them]"))
 	for _, row := range []struct {
 		n    int64
 		text string
@@ -75,7 +75,7 @@ func viewersAuditLines(r *audit.ViewersReport, pairsTopic string, s terminal.Scr
 		{r.Anonymous, "other like[s]: anonymous ones, and imported totals"},
 		{r.Undecided, "video[s] that [is|are] undecided"},
 		{r.Changing, "video[s] that [is|are] being erased: [it was|they were] not compared"},
-		{r.Foreign, "record[s] in the topic of pairs that cannot be read: see " + pairsTopic},
+		{r.Foreign, "record[s] of viewers' likes that cannot be read: see " + pairsTopic},
 	} {
 		if row.n != 0 {
 			grid.Add(thousands(row.n), terminal.Agree(row.n, row.text))
@@ -104,13 +104,13 @@ func viewersAdvice(r *audit.ViewersReport) string {
 	case audit.ContradictionOf(r) != nil:
 		return audit.ContradictionOf(r).Error()
 	case found(audit.Restoring):
-		return "Pairs are missing: " + parcels.RestoreRemedy + "."
+		return "Viewers' likes are missing: " + parcels.RestoreRemedy + "."
 	case balance.Lost():
 		return "The " + balance.Loss() + ". A repair would give them up. Instead, " + books.BringPairsBack + "."
 	case audit.MisplacementOf(r) != nil:
 		return audit.MisplacementOf(r).Error()
 	case found(audit.PairsOff):
-		return "counter repair makes the viewers' share of each video equal to its pairs."
+		return "counter repair makes the viewers' share of each video equal to the viewers who like it."
 	}
 	return ""
 }

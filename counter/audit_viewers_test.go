@@ -273,7 +273,7 @@ func TestStatusOfViewers(t *testing.T) {
 
 		parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: [16]byte{0xab}, Last: true}}
 		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: parcel.AppendValue(nil)})
-		s.prints("status", "import ab000000000000000000000000000000 has added only a part of its pairs")
+		s.prints("status", "import ab000000000000000000000000000000 has added only a part of its likes")
 		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: pairs.Intent{Op: pairs.Close, Video: "dog"}.AppendValue(nil)})
 		s.prints("status", `being erased: "dog"`)
 		if r := s.audited(); r.Changing != 1 || r.Findings > 0 {

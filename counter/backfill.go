@@ -41,12 +41,15 @@ func backfillCommand(c *console) *cobra.Command {
 totals first. The file is that of "counter import --pairs", or has the columns video,
 time and perhaps count; "-" is standard input. It is checked before anything is written.
 If its columns could mean two things, the command stops, and names the option.
-Counts are added up; pass --cumulative if each is the video's total so far.
+Counts are added up; pass --cumulative if each is the video's total so far. A date may
+also be written as 20240331, in the file and after --before.
 
 The command writes backfill.gz into the gateway's FOLDER, by default that of the settings,
 and waits for the result. A repetition adds nothing. The gateway compares the file with the
 totals, and refuses one that would double the history. It also refuses a file in whose
-period the history has other likes of the same videos, unless you pass --add.
+period the history has other likes of the same videos, unless you pass --add. So it does after
+an earlier backfill, if the file's times name no zone, and the history has about as many
+likes within 14 hours of them.
 
 With OUT.gz, the command only writes that file. It never replaces a file of another kind,
 and one with more than twice the likes only with --strict=false.
@@ -54,7 +57,7 @@ and one with more than twice the likes only with --strict=false.
 With --output json, it prints a "result" of backfilled, queued, written or planned,
 the file's "likes", and how many are "added", "known", "open" or have "no_total".
 "history" is how many likes of these videos the history then has, beside their "totals".
-It exits with 1 if no video has a total. docs/reference/backfill.md has the rules.`,
+It exits with 1 if no video has a total. docs/reference/import.md#backfill has the rules.`,
 		Example: "  counter backfill --dry-run likes.csv\n  counter backfill likes.csv",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -117,7 +117,7 @@ func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool)
 		"If the history should have more likes than the totals, add --ignore-totals.")
 	if !r.DroppedBefore.IsZero() {
 		c.say("Warning: to stay within COUNTER_GATEWAY_HISTORY_MIB, the history has dropped all before " +
-			r.DroppedBefore.Format(time.DateOnly) + ". See docs/reference/backfill.md.")
+			r.DroppedBefore.Format(time.DateOnly) + ". See docs/reference/import.md#backfill.")
 	}
 	result := backfilled{Outcome: r.Outcome, Result: "backfilled"}
 	line := "added " + thousands(r.Added) + " of " + terminal.Count(r.Likes, "like[s]") + " to the history"

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 )
+
+var rewrite = flag.Bool("rewrite", false, "rewrite the verdicts of the backfill scripts")
 
 // verdict is what a run of counter backfill has done and said.
 type verdict struct {

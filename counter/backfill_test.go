@@ -92,7 +92,7 @@ func TestBackfillAfterACutOver(t *testing.T) {
 func TestBackfillOfDailyCounts(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
-	page, err := os.ReadFile("../docs/reference/backfill.md")
+	page, err := os.ReadFile("../docs/reference/import.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -29,13 +29,13 @@ func backupCommand(c *console) *cobra.Command {
 what. Counting goes on, and nothing in Kafka changes. Windows and history are not included.
 
 The file has every like that was acknowledged before the command began, except those of
-videos that wait for the eraser. A backup is doubtful if processors are stopped or stuck,
-if a transaction stays open, if Kafka has damaged totals or pairs, if an import is
-unfinished, or if pairs and totals disagree. It is also doubtful if FILE holds a backup of
-another fleet, or one from before a great drop: one with more than twice the pairs or
-likes, and at least ten more. A fleet with new topics is another fleet.
+videos that wait for the eraser. A safety check fails if processors are stopped or stuck,
+if a transaction stays open, if Kafka has damaged records, if an import is unfinished, or
+if the totals disagree with the viewers' likes. One also fails if FILE holds a backup of
+another fleet, or one from before a great drop: one with more than twice the likes or
+viewers' likes, and at least ten more. A fleet with new topics is another fleet.
 
-A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
+After a failed check, the command replaces and deletes nothing, and exits with 2. It saves
 what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be
 spared too, the name gets a number. With --strict=false, it replaces FILE all the same.
 A file that is no backup is never replaced.
@@ -47,7 +47,7 @@ file is readable only by its owner, and one that is replaced keeps its mode and 
 
 --keep deletes no backup of another fleet. It also spares the last backup before a great
 drop. It warns of that file each time, and deletes it once the fleet is back at half of
-its pairs and likes. If you removed those likes on purpose, delete the file yourself.
+those numbers. If you removed the likes on purpose, delete the file yourself.
 
 docs/backup.md has the steps for nightly backups, and for a restore.`,
 		Example: "  counter backup likes.backup.gz\n  counter backup --keep 30 /var/backups/likes",
@@ -62,7 +62,7 @@ docs/backup.md has the steps for nightly backups, and for a restore.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&flags.strict, "strict", true, "fail if the backup is doubtful, and replace no file")
+	cmd.Flags().BoolVar(&flags.strict, "strict", true, "stop at a failed safety check, and replace no file")
 	cmd.Flags().IntVar(&flags.keep, "keep", 0, "keep only the fleet's newest `N` backups in FOLDER; implies --strict")
 	return cmd
 }
@@ -99,7 +99,7 @@ func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
 		}
 	}
 	for _, path := range s.Spared {
-		c.say("Warning: " + path + " was not deleted, because it has more than twice the likes or pairs of this backup. " +
+		c.say("Warning: " + path + " was not deleted, because it has more than twice the likes or viewers' likes of this backup. " +
 			"If no likes were lost, delete it yourself.")
 	}
 	line := "backed up " + describeBackup(s)
@@ -117,6 +117,6 @@ func (c *console) warnOfBackup(s *backup.Summary) {
 }
 
 func describeBackup(s *backup.Summary) string {
-	return fmt.Sprintf("%s, and %s of %s, as of %s", terminal.Count(s.Pairs, "pair[s]"),
+	return fmt.Sprintf("%s, and %s of %s, as of %s", terminal.Count(s.Pairs, "like[s] of [a viewer|viewers]"),
 		bigCount(s.Other, "other like[s]"), terminal.Count(s.Videos, "video[s]"), s.AsOf.Format(time.RFC3339))
 }

@@ -97,7 +97,7 @@ func TestBackupOutlastsLostPairs(t *testing.T) {
 		s.works("restore --only-pairs " + file)
 		s.works("repair")
 		s.totalsAre("cat,39 dog,3")
-		s.says(exitGood, "backup "+file, "11 pairs")
+		s.says(exitGood, "backup "+file, "11 likes of viewers")
 	})
 }
 
@@ -129,7 +129,7 @@ func TestBackupOutlastsItsFleet(t *testing.T) {
 
 		s.works("restore --yes b.gz")
 		s.totalsAre("cat,7 dog,2")
-		s.says(exitGood, "backup b.gz", "2 pairs")
+		s.says(exitGood, "backup b.gz", "2 likes of viewers")
 	})
 }
 
@@ -145,17 +145,17 @@ func TestBackupOutlastsAGreatDrop(t *testing.T) {
 		}
 		s.ends(exitGood, "backup file")
 		s.likedBy("dog", 40)
-		s.says(exitGood, "backup file", "40 pairs")
+		s.says(exitGood, "backup file", "40 likes of viewers")
 		shrinkTo(30)
-		s.says(exitGood, "backup file", "30 pairs")
+		s.says(exitGood, "backup file", "30 likes of viewers")
 		s.ends(exitGood, "backup other")
 
 		shrinkTo(3)
 		s.spares("file", "file")
-		s.says(exitGood, "backup --strict=false file", "3 pairs")
+		s.says(exitGood, "backup --strict=false file", "3 likes of viewers")
 		s.spares("other", "other")
 		s.Must(os.Rename("other", "kept"))
-		s.says(exitGood, "backup other", "3 pairs")
+		s.says(exitGood, "backup other", "3 likes of viewers")
 	})
 }
 

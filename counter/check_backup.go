@@ -64,7 +64,7 @@ func (c *console) checkHistory(ctx context.Context, in io.Reader) error {
 	if !s.Began.IsZero() {
 		line += ", which was begun at " + s.Began.Format(time.RFC3339)
 	}
-	return c.printLine(s, line+". It is no backup of totals and pairs")
+	return c.printLine(s, line+". It is no backup of totals and viewers' likes")
 }
 
 // open opens a file, or standard input for "-".

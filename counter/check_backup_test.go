@@ -27,7 +27,7 @@ func TestCheckBackupNeedsNoFleet(t *testing.T) {
 		}
 		whole := string(data)
 		pairs := strconv.Itoa(strings.Count(whole, "\npair\t"))
-		if out, exit := check("", path); exit != exitGood || !strings.Contains(out, " "+pairs+" pair") {
+		if out, exit := check("", path); exit != exitGood || !strings.Contains(out, " "+pairs+" like") {
 			t.Errorf("%s: exit status %d, want %s pairs: %s", path, exit, pairs, out)
 		}
 		if out, exit := check(whole, "-o", "json", "-"); exit != exitGood || !strings.Contains(out, `"pairs":`+pairs+",") {

@@ -137,8 +137,8 @@ and gives up after a few minutes at most. It is then safe to run it again.
 "counter status" does not wait, but reports the broker.
 
 Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.
-With --output json, a command that stops to ask prints the codes of its "doubts",
-which docs/reference/doubts.md lists.`
+With --output json, a command that a safety check has stopped prints the check's code in
+the member "doubts". docs/reference/commands.md#safety-checks lists the codes.`
 
 func newRoot(c *console) *cobra.Command {
 	root := &cobra.Command{

@@ -28,11 +28,11 @@ So it first waits until the counts of that minute are final. If the command is
 interrupted, run it again. The API reads its list of videos from a file that you
 maintain: remove the video from that file, too.
 
-If the fleet has viewers, the videos' pairs are removed too. Viewers cannot like the
-videos until the command has finished.
+If the fleet has viewers, their likes of the videos are removed too. Viewers
+cannot like the videos until the command has finished.
 
-With --viewer, the arguments are viewers: their likes are taken back, and their pairs
-are removed. The command says when Kafka and the stores no longer hold their ids,
+With --viewer, the arguments are viewers: their likes are taken back, and their lists
+are emptied. The command says when Kafka and the stores no longer hold their ids,
 if the topics' settings give such a time.
 
 The exit status is 1 if a video has no counts; the other videos are still erased.

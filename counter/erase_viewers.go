@@ -42,7 +42,7 @@ func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) erro
 		} else {
 			result.GoneBy = time.Now().Add(keeps).UTC().Truncate(time.Second)
 			when = "If processors keep running, and their consumer groups are kept, their ids leave Kafka and the stores by " +
-				result.GoneBy.Format(time.RFC3339) + ". Backups, exports, copies, and stores that were set aside keep them. " +
+				result.GoneBy.Format(time.RFC3339) + ". Backups, exports, copies, and quarantined stores keep them. " +
 				"This time follows from the topics' settings. It does not hold on brokers that report these " +
 				"but clean by other rules, such as MSK Express, and this command cannot recognize such brokers."
 		}

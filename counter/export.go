@@ -36,8 +36,8 @@ All totals are as of one instant: the end of the newest minute whose counts are
 final. So the likes of the last minute or two are missing. With --wait, the command
 first waits until every like so far is final, and fails if that takes too long.
 A late like belongs to the minute in which it was counted. Finished imports and erasures
-always apply, even if they came after the instant. Right after an import of pairs, the
-export waits until the minute of their likes is published.
+always apply, even if they came after the instant. Right after an import of viewers'
+likes, the export waits until their minute is published.
 
 If processors are stopped or behind, or a transaction is open, the export warns how old
 the instant is; --wait then fails after one to three minutes. During an unfinished import
@@ -65,11 +65,13 @@ ends in .part, which the next one deletes.
 
 With --pairs, the command writes who likes what instead: viewer, video and time. These
 are current; --wait first waits for the requests that processors have not handled yet.
-Each viewer's pairs are as of one moment during the export. Videos that are being erased
-are left out, and an unfinished resize of pairs fails the export.
+Each viewer's likes are as of one moment during the export. Videos that are being erased
+are left out, and an unfinished "counter resize --viewers" fails the export. If a
+partition of viewer_likes has another number of likes than its checkpoint says, the
+command warns, but succeeds: run "counter audit --viewers" to learn the cause.
 
-Exports of totals and of pairs describe different moments, so the two together do not
-replace "counter backup". docs/reference/files.md describes the files.`,
+The two kinds of export describe different moments, so together they do not replace
+"counter backup". docs/reference/import.md#what-export-writes describes the files.`,
 		Example: "  counter export --wait totals.csv\n  counter export --format jsonl | jq .total",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -163,9 +165,9 @@ func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool)
 		return fmt.Errorf("export: %w", err)
 	}
 	if lacks {
-		c.say("waiting until the likes of imported pairs are final" + usually())
+		c.say("waiting until the imported likes of viewers are final" + usually())
 		if err := export.AwaitFinal(ctx, f); err != nil && ctx.Err() == nil {
-			c.say(fmt.Sprintf("Warning: the likes of the newest imported pairs are not included: %v.", err))
+			c.say(fmt.Sprintf("Warning: the newest imported likes of viewers are not included: %v.", err))
 		}
 	}
 	return ctx.Err()

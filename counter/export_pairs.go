@@ -55,7 +55,7 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 		return fmt.Errorf("export: %w", err)
 	}
 	fmt.Fprintf(c.err, "exported %d %s as of %s, checksum %s\n",
-		manifest.Rows, terminal.Agree(manifest.Rows, "pair[s]"), manifest.AsOf.Format(time.RFC3339), manifest.Checksum)
+		manifest.Rows, terminal.Agree(manifest.Rows, "like[s]"), manifest.AsOf.Format(time.RFC3339), manifest.Checksum)
 	if c.output != outputJSON {
 		return nil
 	}
@@ -70,7 +70,7 @@ func writePairs(ctx context.Context, w pairfile.Writer, all *export.Pairs, say f
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			say("wrote " + thousands(rows) + " pairs")
+			say("wrote " + thousands(rows) + " likes")
 		}
 		return w.Write(row)
 	})

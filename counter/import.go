@@ -69,7 +69,7 @@ because the fleet must remember them.
 With --set, each listed total becomes the file's. Use it to correct an import.
 
 With --pairs, the file says who likes what, in the columns viewer, video and, if it has
-one, time. Each pair that the fleet lacks is added with one like, unless its viewer has
+one, time. Each like that the fleet lacks is added, unless its viewer has
 taken it back since. So the same, a longer or a corrected file adds no like twice.
 A file that "counter unlike" has saved also makes up for its unlikes in the history.
 
@@ -80,10 +80,10 @@ erased ones may return. It then names the option that settles that question, whi
 does not do. Otherwise it shows its plan, and asks for a confirmation, unless --yes is given.
 
 With --output json, it prints "id", "videos", "sum", and a "result" of imported, queued,
-repeated or planned. --pairs adds "pairs", and "added" for the number of new pairs; its
+repeated or planned. --pairs adds "pairs", and "added" for the number of new likes; its
 result is never queued. --set prints what "counter repair" does.
 
-docs/reference/import.md has the recipes, and docs/reference/files.md the formats.`,
+docs/reference/import.md has the recipes and the formats.`,
 		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n" +
 			"  counter import --set totals.csv\n  counter import --pairs likes.csv",
 		Args: func(cmd *cobra.Command, args []string) error {

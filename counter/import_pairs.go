@@ -108,9 +108,9 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	}
 	switch {
 	case repeated:
-		return c.printImport(result, "repeated", "these pairs were imported before, so nothing was changed")
+		return c.printImport(result, "repeated", "these likes were imported before, so nothing was changed")
 	case file.Pairs == 0:
-		return c.printImport(result, "imported", "the file has no pairs, so nothing was changed")
+		return c.printImport(result, "imported", "the file has no likes, so nothing was changed")
 	}
 	notes, err := imports.CheckPairs(ctx, t, file, flags.answers())
 	if err != nil {
@@ -125,19 +125,19 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	if err := parcels.ClaimPairs(ctx, t.Cluster, file.Fleet, file.Digest); err != nil {
 		return err
 	}
-	show, end := c.progressOrLines("sent", "pairs")
+	show, end := c.progressOrLines("sent", "likes")
 	added, err := imports.Pairs(ctx, t.Cluster, keepTotals, file.Each, func(done int64) { show(done, file.Pairs) })
 	if end(); err != nil {
-		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
+		return fmt.Errorf("%w; some likes may be added: run the command again to add the rest", err)
 	}
 	c.done("pairs imported", "id", result.ID, "pairs", file.Pairs, "added", added, "keep_totals", keepTotals)
-	line, rest := "imported "+terminal.Count(added, "pair[s]"), ""
+	line, rest := "imported "+terminal.Count(added, "like[s]"), ""
 	if result.Added = &added; added < file.Pairs {
 		rest = "; " + terminal.Count(file.Pairs-added,
 			"other[s] [was|were] known, taken back by [its viewer|their viewers], or beyond a viewer's limit")
 	}
 	if added == 0 {
-		return c.printImport(result, "repeated", "these pairs were imported before, or taken back, so nothing was changed")
+		return c.printImport(result, "repeated", "these likes were imported before, or taken back, so nothing was changed")
 	}
 	return c.printImport(result, "imported", line+rest)
 }
@@ -152,7 +152,7 @@ func describePairs(f *pairfile.File, keepTotals bool) string {
 			terminal.Count(f.Windowed, "like[s]") + " at the present time, to make up for the unlikes."
 	}
 	plan := fmt.Sprintf("The file has %s, of %s and %s. This adds those that are missing. %s",
-		terminal.Count(f.Pairs, "pair[s]"), terminal.Count(f.Viewers, "viewer[s]"),
+		terminal.Count(f.Pairs, "like[s]"), terminal.Count(f.Viewers, "viewer[s]"),
 		terminal.Count(f.Videos, "video[s]"), effect)
 	if f.Dated && !f.Saved {
 		plan += "\nImported likes are in no period, although the file has their times. To put them into sums, charts " +

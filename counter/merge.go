@@ -20,7 +20,7 @@ func mergeCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "merge OLD NEW",
 		Short: "Move all likes of a video to another id, as after a rename",
-		Long: `Moves the pairs and the other likes of the video OLD to the video NEW, while counting
+		Long: `Moves the viewers' likes and all other likes of the video OLD to NEW, while counting
 goes on. A viewer who likes both counts once. No history changes, and later likes of
 OLD are not forwarded: run the command again to move them.
 
@@ -32,7 +32,7 @@ With --output json, it prints the planned "pairs" and "other" likes, the viewers
 videos, those who have "withdrawn" their like, and a "result" of merged, unchanged or
 planned.
 
-docs/reference/chores.md#merge-a-renamed-page has an example.`,
+docs/reference/maintenance.md#merge-a-renamed-page has an example.`,
 		Example: "  counter merge --dry-run /helo/ /hello/\n  counter merge /helo/ /hello/",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, ids []string) error {

@@ -46,18 +46,18 @@ func TestLifeCycleOfPairs(t *testing.T) {
 	first := writeFile(t, "user_id,video_id,created_at\nann,cat,2024-01-31 23:59:00+00\nbob,cat,\n")
 	s.must(exitUnknown, "needs --pairs", "import", "--keep-totals", first)
 	s.must(exitUnknown, "not for --pairs", "import", "--pairs", "--duplicates=sum", first)
-	s.must(exitGood, "2 pairs, of 2 viewers and 1 video.", "import", "--pairs", "--dry-run", first)
+	s.must(exitGood, "2 likes, of 2 viewers and 1 video.", "import", "--pairs", "--dry-run", first)
 	s.must(exitUnknown, "nothing was changed", "import", "--pairs", first)
-	s.must(exitGood, "imported 2 pairs", "import", "--pairs", "--yes", first)
+	s.must(exitGood, "imported 2 likes", "import", "--pairs", "--yes", first)
 	s.must(exitGood, "imported before", "import", "--pairs", "--yes", first)
 	s.must(exitUnknown, "no import is unfinished", "import", "--pairs", "--abandon")
 
-	s.must(exitGood, "imported 2 pairs; 1 other was known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
+	s.must(exitGood, "imported 2 likes; 1 other was known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
 	s.must(exitGood, "imported the total of 1 video", "import", "--yes", "--add", writeFile(t, "video,total\ncat,2\n"))
 	s.must(exitUnknown, "not the id of a viewer", "erase", "--viewer", "--yes", "me")
 	s.must(exitGood, `{"viewers":1}`, "erase", "--viewer", "--yes", "-o", "json", "dan") // standalone promises no date
 	s.eventually("the total has three pairs and two other likes", func() bool { return s.total("cat") == 5 })
-	if got, want := s.must(exitGood, "exported 3 pairs", "export", "--pairs", "--wait"),
+	if got, want := s.must(exitGood, "exported 3 likes", "export", "--pairs", "--wait"),
 		"viewer,video,time\n'=1,cat,\nann,cat,2024-01-31T23:59:00.000Z\nbob,cat,\n"; got != want {
 		t.Errorf("exported %q, want %q", got, want)
 	}
@@ -80,7 +80,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 	}
 	records = append(records, kgo.KeySliceRecord([]byte(pairs.PositionKey), pairs.Position{Owners: 1, Pairs: n}.Encode()))
 	kafkatest.Produce(t, cl, records...)
-	before := s.must(exitGood, "exported 16000 pairs", "export", "--pairs")
+	before := s.must(exitGood, "exported 16000 likes", "export", "--pairs")
 	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
 
 	f, err := cluster.Open(cluster.Config{Brokers: kafka.ListenAddrs(),
@@ -115,7 +115,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 func TestLongestViewer(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
-	longest := strings.Repeat("猫", pairs.MaxViewer/3)
+	longest := strings.Repeat("猫", likes.MaxViewer/3)
 	alike := longest[:len(longest)-3] + "犬"
 	video := func(i int) string { return fmt.Sprintf("%s%06d", strings.Repeat("v", 122), i) }
 	var table strings.Builder
@@ -126,12 +126,12 @@ func TestLongestViewer(t *testing.T) {
 	}
 	s, backup := startStack(t), filepath.Join(t.TempDir(), "likes.backup")
 	s.must(exitUnknown, "1 to 255 bytes", "import", "--pairs", "--yes", writeFile(t, left+longest+"x,cat,\n"))
-	s.must(exitGood, "imported 20,001 pairs", "import", "--pairs", "--yes", writeFile(t, table.String()))
-	s.must(exitGood, "20,001 pairs", "backup", backup)
+	s.must(exitGood, "imported 20,001 likes", "import", "--pairs", "--yes", writeFile(t, table.String()))
+	s.must(exitGood, "20,001 likes", "backup", backup)
 	s.stop()
 
 	s = startStack(t)
-	s.must(exitGood, "restored 20,001 pairs", "restore", "--yes", backup)
+	s.must(exitGood, "restored 20,001 likes", "restore", "--yes", backup)
 	if got := s.must(exitGood, "exported", "export", "--pairs", "--wait"); got != table.String() {
 		t.Errorf("exported %d bytes that differ from the %d imported", len(got), table.Len())
 	}
@@ -159,7 +159,7 @@ func TestExportPassesOverEarlierPositions(t *testing.T) {
 			s.must(exitUnknown, refusal, "export", "--pairs")
 			whole := pairs.Position{Owners: 1, Pairs: 2}.Encode()
 			kafkatest.Produce(t, cl, kgo.KeyStringRecord("bob\tcat", "1000"), kgo.KeySliceRecord(key, whole))
-			s.must(exitGood, "exported 2 pairs", "export", "--pairs")
+			s.must(exitGood, "exported 2 likes", "export", "--pairs")
 
 			// A newer version may have written rows that this one would miss.
 			kafkatest.Produce(t, cl, kgo.KeyStringRecord(pairs.PositionKey, `{"version":99}`), kgo.KeySliceRecord(key, whole))
@@ -179,7 +179,7 @@ func TestExportComparesPairsWithPositions(t *testing.T) {
 			s.Helper()
 			printed := s.works("export --pairs")
 			ok := strings.Count(printed, "Warning") == len(warnings)
-			for _, text := range append(warnings, fmt.Sprintf("exported %d pairs", rows)) {
+			for _, text := range append(warnings, fmt.Sprintf("exported %d likes", rows)) {
 				ok = ok && strings.Contains(printed, text)
 			}
 			if !ok {
@@ -207,12 +207,12 @@ func TestExportComparesPairsWithPositions(t *testing.T) {
 		}
 		write(other, stranger+"\tcat", []byte("1000"))
 		warning := func(p int32) string {
-			return fmt.Sprintf("in %s/%d, but its position says %d,", pairs.DefaultPairs, p, positions[p].Pairs)
+			return fmt.Sprintf("in %s/%d, but its checkpoint says %d,", likes.DefaultPairs, p, positions[p].Pairs)
 		}
 		exports(5, warning(own), warning(other))
 
 		// A position without the number does not stop an export either.
 		write(other, pairs.PositionKey, fmt.Appendf(nil, `{"version":1,"owners":%d}`, pairOwners))
-		exports(5, warning(own), "its position says 0,")
+		exports(5, warning(own), "its checkpoint says 0,")
 	})
 }

@@ -67,7 +67,7 @@ func TestOnlyTheOwnerReadsViewers(t *testing.T) {
 	work := func() {
 		s := startStackIn(t, folder, nil, "COUNTER_STORE=auto")
 		s.must(exitGood, "", "import", "--pairs", "--yes", writeFile(t, "viewer,video\n"+viewer+",cat\n"))
-		s.must(exitGood, "1 pair,", "backup", folder)
+		s.must(exitGood, "1 like of a viewer,", "backup", folder)
 		s.stop()
 		if files := exposed(t, folder, viewer); len(files) > 0 {
 			t.Errorf("others may read %q", files)

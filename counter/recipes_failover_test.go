@@ -109,7 +109,7 @@ func TestRecipeFailover(t *testing.T) {
 			t.Errorf("the adoption does not name the remedy:\n%s", out)
 		}
 		standby.startPrograms()
-		sh.run(standby, recipes(t, "backup.md", "Restore only the pairs")[0], backup)
+		sh.run(standby, recipes(t, "backup.md", "Restore only who likes what")[0], backup)
 		next := o.branch(t)
 		next.load(standby)()
 		next.check(standby)

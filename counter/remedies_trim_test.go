@@ -30,7 +30,7 @@ func TestRemedyForLostPairsMayComeLate(t *testing.T) {
 		s.launchWithViewers(time.Second)
 		s.likeEach("eel", "eel", "eel", "eel", "eel", "eel")
 		time.Sleep(3 * keep)
-		s.prints("status", "VIEWER does not delete its old intents")
+		s.prints("status", "VIEWER does not delete viewers' old requests")
 
 		s.stop()
 		v, _, err := settings.Load(s.environ)

@@ -19,18 +19,19 @@ func repairCommand(c *console) *cobra.Command {
 	var options repair.Options
 	cmd := &cobra.Command{
 		Use:   "repair",
-		Short: "Make the viewers' share of each video equal to its pairs",
+		Short: "Make each video's total agree with the viewers who like it",
 		Long: `A video's total consists of the viewers' share and the other likes: anonymous ones,
 and imported totals. This command makes the viewers' share equal to the number of
-the video's pairs, and keeps the other likes. Counting goes on, and no window changes.
+viewers who like the video, and keeps the other likes. Counting goes on, and no window
+changes.
 
-With --only-viewers, it also removes all other likes, so that totals equal pairs.
+With --only-viewers, it also removes all other likes, so that only viewers' likes count.
 
-If many likes of viewers have no pair, the pairs look lost, and the command refuses.
-Bring them back with "counter restore --only-pairs", or give them up with --force.
-It counts those likes in the whole fleet, and refuses in three cases: they are 1,000 or
-more; they are more than half of all viewers' likes; or they are both 10 or more and at
-least a tenth.
+If viewer_likes lacks many of the viewers' likes in the totals, its records look lost,
+and the command refuses. Bring them back with "counter restore --only-pairs", or give them
+up with --force. It counts those likes in the whole fleet, and refuses in three cases:
+they are 1,000 or more; they are more than half of all viewers' likes; or they are both
+10 or more and at least a tenth.
 
 If "counter status" says that the totals do not record which likes belong to viewers,
 the repair records that, and changes no total.
@@ -44,7 +45,7 @@ a "result" of corrected, unchanged or planned. docs/reference/import.md#repair h
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.withFleet("repair", func(f *cluster.Cluster) error {
-				return c.correct(cmd.Context(), flags, "the viewers' share of every video equals its pairs",
+				return c.correct(cmd.Context(), flags, "the viewers' share of every video equals the viewers who like it",
 					func(confirm func(*repair.Plan) error) (*repair.Plan, error) {
 						return repair.Run(cmd.Context(), f, options, confirm)
 					})
@@ -53,8 +54,8 @@ a "result" of corrected, unchanged or planned. docs/reference/import.md#repair h
 	}
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "show the plan, but change nothing")
-	cmd.Flags().BoolVar(&options.Force, "force", false, "go on even if pairs look lost, and remove their likes")
-	cmd.Flags().BoolVar(&options.OnlyViewers, "only-viewers", false, "also remove all likes that belong to no pair")
+	cmd.Flags().BoolVar(&options.Force, "force", false, "go on even if viewers' likes look lost, and remove them")
+	cmd.Flags().BoolVar(&options.OnlyViewers, "only-viewers", false, "also remove all likes that belong to no viewer")
 	return cmd
 }
 

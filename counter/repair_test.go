@@ -24,7 +24,7 @@ func TestMistakesAreMended(t *testing.T) {
 	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 2)
-	s.must(exitGood, "imported 3 pairs", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\nbob,cat\nann,dog\n"))
+	s.must(exitGood, "imported 3 likes", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\nbob,cat\nann,dog\n"))
 	s.must(exitGood, "imported the totals", "import", "--yes", "--add", writeFile(t, "video,total\ncat,1000\nowl,70\ntypo,5\nyak,1\n"))
 	right := writeFile(t, "video,total\nant,3\ncat,100\nowl,70\ntypo,0\nzebu,4\n")
 	s.must(exitUnknown, "pass --set", "import", "--dry-run", right)
@@ -73,7 +73,7 @@ func TestRestoreRecordedBackup(t *testing.T) {
 	s := startStack(t)
 	const file = "internal/backup/testdata/v1.backup"
 	s.must(exitGood, `"result":"planned"`, "restore", "--dry-run", "-o", "json", file)
-	s.must(exitGood, "restored 3 pairs", "restore", "--yes", file)
+	s.must(exitGood, "restored 3 likes", "restore", "--yes", file)
 	s.must(exitGood, "restored before", "restore", "--yes", file)
 	s.must(exitUnknown, "counter backup", "export", "--wait")
 	s.must(exitGood, "other\thuge\t18014398509481984\n", "backup", "-")
@@ -81,7 +81,7 @@ func TestRestoreRecordedBackup(t *testing.T) {
 	s.totalsAre(map[string]int64{"cat": -1, "dog": 1, `Rome, "Italy" é`: 1, "huge": 1})
 
 	other := startStack(t)
-	other.must(exitGood, "restored 3 pairs", "restore", "--only-pairs", "--yes", file)
+	other.must(exitGood, "restored 3 likes", "restore", "--only-pairs", "--yes", file)
 	other.must(exitGood, "EXACT", "audit", "--viewers")
 	other.totalsAre(map[string]int64{})
 }

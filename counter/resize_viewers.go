@@ -36,7 +36,7 @@ func (c *console) spreadViewers(
 		return err
 	}
 	if err := c.confirm(ctx, fmt.Sprintf("This moves %s from %d to %d partitions. There is no way back.",
-		terminal.Count(plan.Pairs, "pair[s]"), plan.From, plan.To), yes); err != nil {
+		terminal.Count(plan.Pairs, "like[s] of [a viewer|viewers]"), plan.From, plan.To), yes); err != nil {
 		return err
 	}
 	show, end := c.progressOrLines("read", "records")

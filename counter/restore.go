@@ -34,8 +34,8 @@ has got all or a part of another backup of it. It also stops if the file's video
 imported totals, which may be the same likes. If they are others, pass --add.
 
 With --only-pairs, it adds only who likes what, and changes no total. That is for a
-fleet that has lost its pairs, but kept its totals. If a repair has removed the likes
-of those pairs meanwhile, each pair brings its like back. The fleet remembers such a
+fleet that has lost viewer_likes, but kept its totals. If a repair has taken those likes
+out of the totals meanwhile, they return there too. The fleet remembers such a
 repair, but a later "counter import --set" may have undone it. If both are possible, the
 command stops, and shows a total for each case. Choose one with --assume kept or
 --assume removed.
@@ -79,9 +79,9 @@ confirmation first, unless --yes is given.`,
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	cmd.Flags().BoolVar(&add, "add", false, "add the backup's likes to the totals that were imported before")
-	cmd.Flags().BoolVar(&onlyPairs, "only-pairs", false, "add only the pairs, and keep the totals as they are")
+	cmd.Flags().BoolVar(&onlyPairs, "only-pairs", false, "add only who likes what, and keep the totals as they are")
 	cmd.Flags().StringVar(&assume, "assume", "",
-		"with --only-pairs, where nothing shows it: the likes of missing pairs were kept, or removed")
+		"with --only-pairs, where nothing shows it: the totals have the missing likes (kept), or not (removed)")
 	return cmd
 }
 
@@ -152,7 +152,7 @@ func (c *console) restorePairs(
 			return doubt.KeptOrRemoved.Errorf("nothing shows whether the totals still have the likes of %s.\n"+
 				"If they were kept, pass --assume kept: %s stays at %s.\n"+
 				"If they were removed, as by counter repair --force, pass --assume removed: it must rise to %s",
-				terminal.Count(survey.Lacking, "missing pair[s]"), terminal.Quote(e.Video),
+				terminal.Count(survey.Lacking, "missing like[s]"), terminal.Quote(e.Video),
 				thousands(e.From), thousands(e.To))
 		}
 		removed = assume == likesRemoved
@@ -163,10 +163,10 @@ func (c *console) restorePairs(
 	}
 	added, err := file.RestorePairs(ctx, f, !removed)
 	if err != nil {
-		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
+		return fmt.Errorf("%w; some likes may be added: run the command again to add the rest", err)
 	}
 	c.done("pairs restored", "checksum", file.Checksum, "added", added)
-	return c.printLine(restored{&file.Summary, "restored"}, "restored "+terminal.Count(added, "pair[s]"))
+	return c.printLine(restored{&file.Summary, "restored"}, "restored "+terminal.Count(added, "like[s] of [a viewer|viewers]"))
 }
 
 func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed bool) string {
@@ -175,9 +175,9 @@ func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed bool) s
 		effect = "Each adds its like again, which the totals have lost."
 	}
 	lines := append(s.Unmatched.Lines(),
-		"The backup has "+terminal.Count(file.Pairs, "pair[s]")+". This adds those that the fleet lacks. "+effect)
+		"The backup has "+terminal.Count(file.Pairs, "like[s] of [a viewer|viewers]")+". This adds those that the fleet lacks. "+effect)
 	if s.TooFew {
-		lines = append(lines, "Warning: far more pairs look lost than this backup has, so it may be from after the loss. "+
+		lines = append(lines, "Warning: far more viewers' likes look lost than this backup has, so it may be from after the loss. "+
 			"The likes of the others then count as anonymous likes, and nothing reports the loss any more.")
 	}
 	return strings.Join(lines, "\n") + erasureWarning(file)

@@ -120,7 +120,7 @@ func statusLines(st *status.Status, s terminal.Screen) []string {
 		lines = append(append(lines, ""), taskGrid(st).Lines(s)...)
 	}
 	if st.Viewers != nil {
-		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))
+		lines = append(lines, "", "viewers' likes: "+thousands(st.Viewers.Pairs))
 		if n := st.Viewers.Erasing; n > 0 {
 			lines = append(lines, "viewers whose erasure is under way: "+thousands(int64(n)))
 		}

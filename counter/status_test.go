@@ -48,7 +48,7 @@ func TestStatusOfAStack(t *testing.T) {
 		if status != exitGood || !strings.HasPrefix(out, "EXACT ") {
 			t.Fatalf("audit --viewers: status %d: %s %s", status, out, errOut)
 		}
-		return strings.Contains(out, "1  pair")
+		return strings.Contains(out, "1  like")
 	})
 }
 

@@ -37,12 +37,17 @@ func unlikeCommand(c *console) *cobra.Command {
 		Use:   "unlike {--video ID | --file PAIRS | --guests --from TIME --to TIME}",
 		Short: "Take back viewers' likes, such as a bot's or those of a wrong import",
 		Long: `Takes back the likes of viewers that meet all the given conditions, while counting
-goes on. It first saves their pairs to a file, from which "counter import --pairs"
-brings them back. Anonymous likes have no pairs: "counter import --set" corrects those.
+goes on. It first saves those likes to a file, from which "counter import --pairs"
+brings them back. To correct anonymous likes, use "counter import --set".
 
 A like that was clicked counts as an unlike in the history, at the present time. One that
 was imported changes no history. Where nothing shows how a like came, the plan says what
-it assumes, and --assume says otherwise.
+it assumes, and --assume says otherwise. It assumes an import if the like has no time, if
+Kafka still has that import, or if --file lists a signed-in viewer's like with its time.
+The saved file has the answer in its column in_history. A repeated command adds to it.
+
+A date alone means the start of that day. Likes without a time count as older than any
+click, so --to 2000-01-01T00:00Z chooses only those.
 
 --file reads what "counter import --pairs" reads, with the same flags. A row with a time
 chooses only a like of that time.
@@ -54,7 +59,7 @@ With --output json, it prints the planned "pairs", those of them that stay becau
 are "newer", the "unmatched" rows of --file, the file in which the pairs are "saved", and
 a "result" of unliked, unchanged or planned.
 
-docs/reference/chores.md has the recipes.`,
+docs/reference/maintenance.md has the recipes.`,
 		Example: "  counter unlike --video cat --dry-run\n" +
 			"  counter unlike --guests --from 2026-03-01T14:05Z --to 2026-03-01T14:08Z\n" +
 			"  counter unlike --file wrong.csv",
@@ -75,8 +80,8 @@ docs/reference/chores.md has the recipes.`,
 	f.Var(once{new(string)}, "to", "only likes before this time")
 	f.StringVar(&read.TimeZone, "time-zone", "", "the zone of the plan and of times without one, such as Europe/Berlin")
 	f.BoolVar(&flags.Guests, "guests", false, "only likes of guests")
-	f.Var(once{&flags.path}, "file", "only the pairs in this file")
-	f.Var(once{&flags.save}, "save", "the CSV file to add the removed pairs to (default unliked-….csv)")
+	f.Var(once{&flags.path}, "file", "only the likes in this file")
+	f.Var(once{&flags.save}, "save", "the CSV file to add the removed likes to (default unliked-….csv)")
 	f.TextVar(&flags.Assume, "assume", flags.Assume, "the `origin` of likes where nothing shows it: clicked or imported")
 	f.BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	f.BoolVar(&flags.dryRun, "dry-run", false, "show the plan, but change nothing")
@@ -248,7 +253,7 @@ func (u *unlikeFlags) describe(p *unlike.Plan, save string) string {
 	}
 	if p.Windowed < p.Pairs {
 		lines = append(lines, "If a backfill has put the imported likes into the charts and rankings, they stay there. "+
-			"To remove them, undo that backfill, and backfill a file without them: see docs/reference/backfill.md.")
+			"To remove them, undo that backfill, and backfill a file without them: see docs/reference/import.md#undo-a-backfill.")
 	}
 	if n := p.Assumed[unlike.Clicked]; n > 0 {
 		lines = append(lines, "This assumes that "+terminal.Count(n, "like[s] [was|were] clicked. "+

@@ -25,7 +25,7 @@ import (
 func TestFillingInOldLikes(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	section := read(t, "../docs/reference/backfill.md")
+	_, section, _ := strings.Cut(read(t, "../docs/reference/import.md"), "# Count old likes through Kafka\n")
 	block := func(language string) string {
 		found := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section)
 		if found == nil {

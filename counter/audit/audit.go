@@ -1,6 +1,6 @@
 // Package audit offers "counter audit" to Go programs. It recounts what Kafka still holds while likes come in, and
 // changes nothing. Begin with [ConfigFromEnv]. docs/reference/go.md says how to import the package, and
-// docs/reference/audit.md explains the findings.
+// docs/reference/maintenance.md#audit explains the findings.
 package audit
 
 import (

@@ -359,7 +359,7 @@ func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "a partition of the changelog is empty", 11, func(f *failover) {
 		f.copied[f.Changelog][1] = nil
 		f.mirror()
-		if _, _, err := f.plan(); err == nil || !strings.Contains(err.Error(), "/1 has no position") {
+		if _, _, err := f.plan(); err == nil || !strings.Contains(err.Error(), "/1 has no checkpoint") {
 			f.Errorf("got %v, want a refusal", err)
 		}
 	})

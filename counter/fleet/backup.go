@@ -23,7 +23,7 @@ func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
 	}
 	if f.c.Viewers.Pairs == "" { // totals whose shares are not recorded do not show that there are pairs
 		if _, err := viewers.FindInUse(ctx, f.c); err != nil {
-			s.Warnings = append(s.Warnings, "pairs may be missing: "+err.Error())
+			s.Warnings = append(s.Warnings, "viewers' likes may be missing: "+err.Error())
 		}
 	}
 	if !f.force && len(s.Warnings) > 0 {

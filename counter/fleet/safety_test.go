@@ -31,11 +31,11 @@ func TestBackupWithoutItsPairsFails(t *testing.T) {
 		s.anonymous("dog", 1)
 		s.check()
 		s.Must(blind.Force().Backup(s.Context(), io.Discard)) // no viewer has liked yet
-		s.fails(blind.Backup(s.Context(), io.Discard), "pairs may be missing")
+		s.fails(blind.Backup(s.Context(), io.Discard), "viewers' likes may be missing")
 
 		s.click(pairs.Like, "cat", 3, 2)
 		s.check()
-		s.fails(blind.Backup(s.Context(), io.Discard), "no pairs were found")
+		s.fails(blind.Backup(s.Context(), io.Discard), "their records were not found")
 		var file strings.Builder
 		s.Must(s.fleet.Backup(s.Context(), &file))
 		if n := strings.Count(file.String(), "\npair\t"); n != 3 {

@@ -215,7 +215,7 @@ func TestStatusReportsAStalledTrim(t *testing.T) {
 		err   *kerr.Error
 	}{
 		"their counts are not final":             {kmsg.Produce, likes.DefaultTopics().Changelog, kerr.TopicAuthorizationFailed},
-		"VIEWER does not delete its old intents": {kmsg.Produce, "likes", kerr.TopicAuthorizationFailed},
+		"VIEWER does not delete viewers' old requests": {kmsg.Produce, "likes", kerr.TopicAuthorizationFailed},
 		"requests to Kafka fail":                 {kmsg.OffsetFetch, "", kerr.UnknownServerError},
 	} {
 		t.Run(cause, func(t *testing.T) {

@@ -20,4 +20,7 @@
 //
 // OpenTelemetry's SDK makes a traced like cost the API's handler a third more CPU time, and its batcher loses spans
 // while the collector is away, without counting them.
+//
+// Likes are sampled by default, because a span costs more than counting a like, and a cluster may turn tracing on for
+// all its programs at once. With one span per transaction, all traces but one would end at the ingestion topic.
 package trace

@@ -52,4 +52,11 @@
 // A standby task also calls Fold. Instead of publishing, it calls Follow with the positions
 // that the active task has committed. A counter reads what has been published from the store,
 // through the interface [Table]. The package example runs the second loop on three batches.
+//
+// # Encodings
+//
+// The encodings of sums, videos and positions are here, because only the core may change those values, and a package
+// of their own would have to export the methods that do. Likes and unlikes are two sums, since one signed sum could
+// not tell 5 likes and 2 unlikes from 3 likes. They share a topic, since two topics would need two positions that
+// agree.
 package window

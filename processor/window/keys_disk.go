@@ -11,6 +11,10 @@ import (
 	"slices"
 )
 
+// A task cannot wait for room in memory, because keys expire only as it reads on. COUNT cannot recognize the repeats
+// instead, since every key would have to travel through the repartition topic. A start reads from the first key that
+// is still needed, and not a whole window, which would waste time on likes without keys.
+
 // A KeyDisk takes the idempotency keys that do not fit into memory.
 type KeyDisk interface {
 	// Create returns an empty file. Several Combiners may call it at once.

@@ -12,6 +12,9 @@ import (
 // A video has either a tally or packed counts, never both. It is unpacked when it gets another like, and just before
 // its running counts are taken or its pane is published. So all counting is done on tallies, and no count depends on
 // whether, or when, a video was packed.
+//
+// Sending the sums of imported pairs straight to the store would not do: a position would have to say which of them
+// are applied, and many clicked videos would still not fit.
 
 // mostPackedPanes is the number of open panes beyond which nothing is packed. A video is looked for in each packed
 // pane, and with counts in many panes, it would be dear to unpack for each like.

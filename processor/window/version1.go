@@ -13,6 +13,8 @@ import (
 //
 // Version 1 has no unlikes and no origins. Its places in a chain are plain offsets in the ingestion
 // topic, so a chain begins at the offset where counting began, which need not be 0.
+//
+// Converting the topics instead would need a command, a stopped fleet, and a journal against crashes.
 
 // isVersion1 reports whether an encoded value has version 1.
 func isVersion1(b []byte) bool { return len(b) > 0 && b[0] == 1 }

@@ -49,7 +49,7 @@ bench-transfer: build ## 1,000,000 and 10,000,000 totals: the time and memory of
 	@scripts/bench/bench.sh bench-transfer $(BENCH)
 
 .PHONY: bench-verbs
-bench-verbs: build ## 1,000,000 videos: how long each verb of counter takes, and how late a visitor's like shows meanwhile
+bench-verbs: build ## 1,000,000 videos: how long each command of counter takes, and how late a visitor's like shows meanwhile
 	@$(GO) build -o dist/bench-verbs ./test/bench/verbs
 	@scripts/bench/bench.sh bench-verbs $(BENCH)
 

@@ -161,7 +161,7 @@ test_backups_delete_only_what_they_supersede() {
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
-  want "its summary" "$(xargs <"$tmp/server/output")" "*0 pairs*0 other likes*$(echo "$tmp"/server/backups/*.backup.gz)"
+  want "its summary" "$(xargs <"$tmp/server/output")" "*0 likes of viewers*0 other likes*$(echo "$tmp"/server/backups/*.backup.gz)"
   want "the settings' name" "$(basename "$tmp"/server/backups/*.env .env)" "$(basename "$tmp"/server/backups/*.backup.gz .backup.gz)"
   want "the saved settings" "$(grep -v '^#' "$tmp"/server/backups/*.env)" 'LIKES_HOST="running"'
   want "what a restore asks for" "$("$tmp/counter" server settings <"$(echo "$tmp"/server/backups/*.env)" 2>&1)" "*PGPASSWORD was not in*"

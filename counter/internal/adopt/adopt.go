@@ -3,6 +3,11 @@
 // A mirror copies records, but not transactions, so each position is moved past all counts that its changelog has. The
 // search goes only 200,000 records back in each partition of counts, so that a failover stays short. The final counts
 // that the copy lacks are named, but not rebuilt, since the changelog keeps only ten panes of a video.
+//
+// If the changelog's copy ends before that of the final counts, likes are counted again, and no final count is
+// written twice. If the likes' copy ends before the changelog's, the totals keep them, and the audit reports them as
+// never sent. Adoption is refused while records arrive, if a partition of the changelog is empty, or if the intents
+// were copied. A mirror that is idle goes unnoticed.
 package adopt
 
 import (
@@ -177,7 +182,7 @@ func (c *copies) copied(ctx context.Context, owners int) (bool, error) {
 }
 
 func (c *copies) notCopied(q int32) error {
-	return fmt.Errorf("%s/%d has no position from the original, so its totals are missing: copy the whole topic, and keep the original and the processors' folders until then", c.Topics.Changelog, q)
+	return fmt.Errorf("%s/%d has no checkpoint from the original, so its totals are missing: copy the whole topic, and keep the original and the processors' folders until then", c.Topics.Changelog, q)
 }
 
 func (c *copies) id(topic string) window.TopicID { return window.TopicID(c.listed[topic].ID) }

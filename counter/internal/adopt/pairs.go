@@ -90,7 +90,7 @@ func (c *copies) planPairs(ctx context.Context) error {
 		if copied != nil {
 			pos = *copied
 		} else {
-			c.plan.riskf("%s/%d has no position from the original, so its pairs may be missing, and a repair would remove their likes: copy the whole topic", t.Config.Pairs, p)
+			c.plan.riskf("%s/%d has no checkpoint from the original, so viewers' likes may be missing, and a repair would remove them from the totals: copy the whole topic", t.Config.Pairs, p)
 		}
 		if copied == nil || pos.Topic != t.IntentsID() {
 			pos.Mark = pairs.Mark{Topic: t.IntentsID(), Partition: p, Epoch: -1}

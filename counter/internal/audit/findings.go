@@ -73,10 +73,10 @@ func (f Finding) String() string {
 		DeadOff:        "the dead letters do not match the records that are not likes: their numbers differ by %+d",
 		Readable:       "%d record[s] [was|were] passed over as unreadable, but can be read",
 		KeyTwice:       "%d like[s] [was|were] counted again, since [its|their] idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
-		PairsOff:       "the viewers' share of the total differs from the pairs by %+d",
-		TallyOff:       "the tally differs from the viewer's pairs by %+d",
-		PositionOff:    "the position differs from the partition's pairs by %+d",
-		Misplaced:      "%d pair[s] [is|are] in a partition that does not own the viewer",
+		PairsOff:       "the viewers' share of the total differs from the viewers who like the video by %+d",
+		TallyOff:       "the tally differs from the viewer's likes by %+d",
+		PositionOff:    "the checkpoint differs from the partition's likes by %+d",
+		Misplaced:      "%d like[s] [is|are] in a partition that does not own the viewer",
 		Restoring:      "%d restore[s] [is|are] unfinished",
 	}[f.What]
 	return where + ": " + fmt.Sprintf(terminal.Agree(f.By, text), f.By)

@@ -106,14 +106,14 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 				return nil
 			}
 			s.Pairs++
-			c.Progress("wrote", s.Pairs, 0, "pairs")
+			c.Progress("wrote", s.Pairs, 0, "likes")
 			return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
 		},
 		DespiteStuck: func(err error) {
-			unread = cmp.Or(unread, fmt.Errorf("the newest pairs and likes may be missing: %w", err))
+			unread = cmp.Or(unread, fmt.Errorf("the newest likes may be missing: %w", err))
 		},
 		DespiteDamage: func(err error) {
-			unread = doubt.DamagedBatch.Errorf("totals or pairs may be missing, since %v", err)
+			unread = doubt.DamagedBatch.Errorf("totals or viewers' likes may be missing, since %v", err)
 		},
 	})
 	if err != nil {
@@ -130,7 +130,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	if last := parcels.LastEntry(after); last.Restoring() {
 		s.warnf(doubt.UnfinishedRestore, "%s: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
 	} else if last.ID() != parcels.LastEntry(before).ID() {
-		s.warnf(doubt.RestoredMeanwhile, "a restore or a forced repair has run meanwhile, so pairs may be missing: "+
+		s.warnf(doubt.RestoredMeanwhile, "a restore or a forced repair has run meanwhile, so viewers' likes may be missing: "+
 			"try again")
 	}
 	if err := s.writeOthers(ctx, c, t, b, unread, w); err != nil {
@@ -207,7 +207,7 @@ func (s *Summary) writeOthers(
 		s.warnf(doubt.ContradictingPairs, "%v", b.Contradiction())
 	case differ == 0:
 	case t == nil:
-		s.warnf(doubt.UnseenPairs, "%s viewers' likes, but no pairs were found, so these are saved as other likes: "+
+		s.warnf(doubt.UnseenPairs, "%s viewers' likes, but their records were not found, so these are saved as other likes: "+
 			"check that this user may read topic %s",
 			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Pairs)
 	case balance.Lost():

@@ -101,7 +101,7 @@ func (f *File) begin(r io.Reader) (*scanner, error) {
 	case lines.n == 1:
 		return nil, errors.New("the file is empty: docker and kubectl pass on standard input only with -i")
 	}
-	return nil, errors.New(`the file is not from "counter backup": for a table of totals or pairs, use "counter import"`)
+	return nil, errors.New(`the file is not from "counter backup": for a table of totals or likes, use "counter import"`)
 }
 
 // firstLine matches the header of a backup, even if its tabs were replaced.
@@ -165,7 +165,7 @@ func (f *File) add(line int64, fields []string) error {
 		f.addOther(n)
 		return f.others.Add([]byte(fields[1]), value)
 	}
-	return damaged(fmt.Errorf("line %d is neither a pair nor a total", line))
+	return damaged(fmt.Errorf("line %d is neither a like nor a total", line))
 }
 
 // finish checks the last line. Only messages may follow it.

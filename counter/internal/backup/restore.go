@@ -62,7 +62,7 @@ func checkViewers(ctx context.Context, c *cluster.Cluster) error {
 	}
 	t, err := viewers.Need(ctx, c)
 	if err != nil {
-		return fmt.Errorf("the backup has pairs, but %w", err)
+		return fmt.Errorf("the backup has viewers' likes, but %w", err)
 	}
 	return t.Running(ctx)
 }
@@ -102,7 +102,7 @@ func (f *File) RestorePairs(ctx context.Context, c *cluster.Cluster, keepTotals 
 		return 0, err
 	}
 	added, err = imports.Pairs(ctx, c, keepTotals, f.eachPair, func(done int64) {
-		c.Progress("restored", done, f.Pairs, "pairs")
+		c.Progress("restored", done, f.Pairs, "likes")
 	})
 	if err != nil {
 		return 0, err

@@ -7,7 +7,7 @@ import (
 )
 
 // BringPairsBack is the remedy for pairs that look lost.
-const BringPairsBack = "bring the pairs back with counter restore --only-pairs and the newest backup from before the loss, " +
+const BringPairsBack = "bring the viewers' likes back with counter restore --only-pairs and the newest backup from before the loss, " +
 	"which keeps their likes"
 
 // Balance compares the viewers' shares of many videos with their pairs.

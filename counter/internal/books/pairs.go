@@ -85,7 +85,7 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 		return err
 	}
 	if pos.Owners != len(b.positions) {
-		return fmt.Errorf("%s has %d partitions, but its pairs are spread over %d: run counter resize --viewers %d",
+		return fmt.Errorf("%s has %d partitions, but its likes are spread over %d: run counter resize --viewers %d",
 			r.Topic, len(b.positions), pos.Owners, len(b.positions))
 	}
 	b.positions[r.Partition] = pos
@@ -94,7 +94,7 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 		where := fmt.Sprintf("%s/%d", r.Topic, r.Partition)
 		b.found(Fault{PositionOff, where, pos.Pairs - pairs})
 		remedy := procedure.RewritePairs.With(procedure.Values{Broker: b.source.Brokers[0], Topics: []string{r.Topic}})
-		b.contradiction = fmt.Errorf("%s has %d pairs, but its position says %d, so its rows cannot be trusted: %s",
+		b.contradiction = fmt.Errorf("%s has %d likes, but its checkpoint says %d, so its rows cannot be trusted: %s",
 			where, pairs, pos.Pairs, remedy)
 	}
 	b.Pairs += pairs

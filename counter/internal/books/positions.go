@@ -62,7 +62,7 @@ const firstCommitWithin = 30 * time.Second
 func awaitFirstCommit(ctx context.Context, topic string, partition int32, look func() (found bool, err error)) error {
 	err := wait.Until(ctx, 250*time.Millisecond, firstCommitWithin, look)
 	if errors.Is(err, wait.ErrTooLong) {
-		return fmt.Errorf("%s/%d has no position that this version can read: has a processor counted there yet?",
+		return fmt.Errorf("%s/%d has no checkpoint that this version can read: has a processor counted there yet?",
 			topic, partition)
 	}
 	return err

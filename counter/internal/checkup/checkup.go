@@ -105,7 +105,7 @@ func historyProblems(ctx context.Context, p Program) []Problem {
 				"Make room within a week, or the history will have a gap"})
 	}
 	if valueOf(metrics, "likes_gateway_history_set_aside") > 0 {
-		all = append(all, Problem{"the history was set aside",
+		all = append(all, Problem{"the history was quarantined in set-aside/",
 			`the charts lack its days. Follow "Bring back a history that was set aside" in docs/reference/history.md`})
 	}
 	if ratio := valueOf(metrics, "likes_gateway_history_fill_ratio"); ratio >= daysNearlyFull {

@@ -72,7 +72,7 @@ func TestAThreatenedHistoryIsAProblem(t *testing.T) {
 		{0.79, 0, 0, 200, "ok", ""},
 		{0.8, 0, 0, 503, "history", "COUNTER_GATEWAY_HISTORY_MIB"},
 		{0, 1, 0, 503, "folder", "COUNTER_DISK_RESERVE_MIB"},
-		{0, 0, 1, 503, "set aside", "Bring back"},
+		{0, 0, 1, 503, "quarantined", "Bring back"},
 	} {
 		metrics := fmt.Sprintf(`# TYPE likes_gateway_folder_failing gauge
 likes_gateway_folder_failing %v

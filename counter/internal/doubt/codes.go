@@ -1,6 +1,6 @@
 package doubt
 
-// The codes. docs/reference/doubts.md says what each means, and what settles it.
+// The codes. docs/reference/commands.md says what each means, and what settles it.
 const (
 	// A file can be read in two ways.
 	NoTable        Code = "no_table"

@@ -55,7 +55,7 @@ func TestEachCodeIsDistinctUsedAndInTheManual(t *testing.T) {
 		codes = append(codes, code)
 	}
 	for _, m := range regexp.MustCompile("(?m)^\\| `(\\w+)` \\|").FindAllStringSubmatch(read(root,
-		"docs/reference/doubts.md"), -1) {
+		"docs/reference/commands.md"), -1) {
 		listed = append(listed, m[1])
 	}
 	if len(codes) == 0 || !slices.Equal(codes, listed) {

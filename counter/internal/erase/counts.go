@@ -111,7 +111,7 @@ func takeOverFor(
 				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
 			}
 			if err != nil {
-				return nil, fmt.Errorf("read the position again: %w", err)
+				return nil, fmt.Errorf("read the checkpoint again: %w", err)
 			}
 			spared, err := spare(c, p, *pos, imports, some)
 			return append(tombstones(c, p, some, pos, finals), spared...), err

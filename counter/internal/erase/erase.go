@@ -6,6 +6,10 @@
 // Compaction removes tombstones after a while, so a store that was offline could miss them. The transaction therefore
 // raises Imports.Steps in the task's position, which stays. A store that finds another number there after a gap in the
 // offsets is restored from nothing.
+//
+// The command fences a task for each 500 videos, and first writes a barrier, which opens its transaction. The fenced
+// task waits up to ten seconds for that. Kafka gives readers no order across topics, so each tombstone's header
+// erased-until states the instant up to which likes are erased.
 package erase
 
 import (

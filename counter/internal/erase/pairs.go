@@ -42,7 +42,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, ids []string) error {
 		return err
 	}
 	if s.NoImport() != nil {
-		t.Cluster.Sayf("Warning: an import of pairs is unfinished. If its file has these viewers, erase them again after it.")
+		t.Cluster.Sayf("Warning: an import of viewers' likes is unfinished. If its file has these viewers, erase them again after it.")
 	}
 	return t.AwaitErasures(ctx)
 }
@@ -136,7 +136,7 @@ func purge(ctx context.Context, t *viewers.Topics, videos []string) (map[string]
 			return nil, fmt.Errorf("other commands are erasing %d videos, which is the limit", pairs.MaxClosed)
 		}
 		if pause > time.Second {
-			t.Cluster.Sayf("the pairs are removed in %d of %d partitions", done, len(s))
+			t.Cluster.Sayf("viewers' likes are removed in %d of %d partitions", done, len(s))
 		}
 		if !wait.Sleep(ctx, pause) {
 			return nil, ctx.Err()

@@ -43,8 +43,8 @@ func (s *Pairs) Each(see func(pairs.Row) error) error {
 func (s *Pairs) Contradictions() (all []error) {
 	for p, found := range s.found {
 		if said := s.State[p].Pairs; found != said {
-			all = append(all, fmt.Errorf("found %s in %s/%d, but its position says %d",
-				terminal.Count(found, "pair[s]"), s.topic, p, said))
+			all = append(all, fmt.Errorf("found %s in %s/%d, but its checkpoint says %d",
+				terminal.Count(found, "like[s]"), s.topic, p, said))
 		}
 	}
 	return all

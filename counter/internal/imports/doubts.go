@@ -164,7 +164,7 @@ func CheckSet(ctx context.Context, c *cluster.Cluster, each EachTotal, answers A
 func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, answers Answers) ([]string, error) {
 	if file.Saved { // to import such a file is to ask for its likes back
 		if answers.KeepTotals {
-			return nil, errors.New("counter unlike has taken the likes of these pairs out of the totals. " +
+			return nil, errors.New("counter unlike has taken these likes out of the totals. " +
 				"Leave out --keep-totals to bring them back")
 		}
 		return compare(ctx, t.Cluster, nil, file.EachTotal, erased(true))
@@ -180,15 +180,15 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	totals := risk{
 		code:    doubt.PairsInTotals,
 		applies: func(a books.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
-		what:    "may have imported totals, or likes whose pairs are lost", answered: answers.Add,
+		what:    "may have imported totals, or likes whose viewers are lost", answered: answers.Add,
 		advice: "If the totals include all of the file's likes, pass --keep-totals. " +
-			"If they are other likes, or only those of an earlier import of pairs, pass --add",
+			"If they are other likes, or only those of an earlier import with --pairs, pass --add",
 	}
 	if answers.KeepTotals {
 		totals = risk{
 			code:    doubt.PairsBeyondTotals,
 			applies: func(a books.Account, n int64) bool { return n > a.Total },
-			what:    "have fewer likes than the file has pairs", answered: answers.FewerLikes,
+			what:    "have fewer likes than the file has for them", answered: answers.FewerLikes,
 			advice: "If the totals lack the file's likes, leave out --keep-totals. " +
 				"If viewers have only taken some back, keep it, and add --accept " + string(doubt.PairsBeyondTotals),
 		}
@@ -205,9 +205,9 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	}
 	clicked := imported
 	clicked.applies, clicked.only = isClicked, overlap.ofPairs
-	clicked.what = "may have the file's pairs already, although " + forgotten
+	clicked.what = "may have the file's likes already, although " + forgotten
 	notes, err := compare(ctx, t.Cluster, t, file.EachTotal, erased(answers.BringBack), totals, imported, clicked)
-	return append(notes, "Note: "+forgotten+". If the file still has such pairs, they return."), err
+	return append(notes, "Note: "+forgotten+". If the file still has such likes, they return."), err
 }
 
 // hasImportedTotal reports whether some of a video's other likes seem to be imported. Imported pairs beside anonymous

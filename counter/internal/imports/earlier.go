@@ -53,7 +53,7 @@ func abandonEarlier(ctx context.Context, t *viewers.Topics, ids []string) error 
 	for _, id := range ids {
 		raw, err := hex.DecodeString(id)
 		if err != nil || len(raw) != len(viewers.ImportID{}) {
-			return fmt.Errorf("a position has the malformed import id %q", id)
+			return fmt.Errorf("a checkpoint has the malformed import id %q", id)
 		}
 		for p := range s {
 			if at := s.Imported(p, id); !at.Done {

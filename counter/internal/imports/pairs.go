@@ -150,7 +150,7 @@ func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]
 	}
 	for i, l := range round {
 		if l.Parcel.Seen < records[i].Offset-pairs.MaxUnseen {
-			return errors.New("some pairs were left out, because the command was held up for too long")
+			return errors.New("some likes were left out, because the command was held up for too long")
 		}
 	}
 	return nil

@@ -8,6 +8,13 @@
 // The lock has the form of an unfinished import. If two merges lock at once, the one that partition 0 lists second
 // withdraws. The lock admits every run of the same merge. If two such runs have both moved the other likes, the later
 // one notices, and moves the excess back.
+//
+// # Rejected designs
+//
+// If all pairs were copied first and removed afterwards, two opposite merges would remove both. Forwarding the old
+// id's unlikes in VIEWER would need a lasting list of merged ids. With two corrections for the other likes, a kill
+// after the first would lose the number to move. The lock does not expire, since half a merge must be finished
+// anyway.
 package merge
 
 import (
@@ -206,8 +213,8 @@ func account(b *books.Books, video string) (a books.Account, err error) {
 	case a.Erased:
 		err = fmt.Errorf("%s is being erased: finish counter erase first", terminal.Quote(video))
 	case b.Recorded && a.Share != a.Pairs:
-		err = fmt.Errorf("%s has %s of viewers, but %s: run counter repair first",
-			terminal.Quote(video), terminal.Count(a.Share, "like[s]"), terminal.Count(a.Pairs, "pair[s]"))
+		err = fmt.Errorf("%s has %s of viewers in its total, but is liked by %s: run counter repair first",
+			terminal.Quote(video), terminal.Count(a.Share, "like[s]"), terminal.Count(a.Pairs, "viewer[s]"))
 	}
 	return a, err
 }

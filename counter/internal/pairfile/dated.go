@@ -245,7 +245,7 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		return err
 	}
 	if d.repeated > 0 {
-		c.in.Notef("rows that repeat a pair, which counts once, at its earliest time: %d", d.repeated)
+		c.in.Notef("rows that repeat a like, which counts once, at its earliest time: %d", d.repeated)
 	}
 	if d.later > 0 {
 		c.in.Notef("likes that --before leaves out: %d", d.later)

@@ -1,5 +1,5 @@
 // Package pairfile reads and writes the files of counter import --pairs and counter export --pairs, and reads
-// that of counter backfill. See docs/reference/files.md.
+// that of counter backfill. See docs/reference/import.md#the-file.
 package pairfile
 
 import (
@@ -266,7 +266,7 @@ func (c *checker) summarize(ctx context.Context) error {
 		return err
 	}
 	if repeated > 0 {
-		c.in.Notef("rows that repeat a pair, which counts once, at its earliest time: %d, the first on line %d", c.rows-f.Pairs, repeated)
+		c.in.Notef("rows that repeat a like, which counts once, at its earliest time: %d, the first on line %d", c.rows-f.Pairs, repeated)
 	}
 	_ = w.Flush()
 	h.Sum(f.Digest[:0])

@@ -13,10 +13,10 @@ const private = 0o600
 
 var (
 	exported = table.Layout{
-		Name: "an export of pairs", Columns: []string{"viewer", "video", "time"}, Usual: true, Mode: private,
+		Name: "an export of viewers' likes", Columns: []string{"viewer", "video", "time"}, Usual: true, Mode: private,
 	}
 	saved = table.Layout{
-		Name: "a file of saved pairs", Columns: []string{"viewer", "video", "time", table.HistoryColumn}, Mode: private,
+		Name: "a file of saved likes", Columns: []string{"viewer", "video", "time", table.HistoryColumn}, Mode: private,
 	}
 )
 

@@ -30,7 +30,7 @@ const (
 
 // RestoreUnfinished and RestoreRemedy are what all commands say while a restore is unfinished.
 const (
-	RestoreUnfinished = "a restore has brought back only some of its pairs"
+	RestoreUnfinished = "a restore has brought back only some of its viewers' likes"
 	RestoreRemedy     = "unless counter restore is still running, run it again with the same file and flags; " +
 		"if that file is lost, run counter import --abandon"
 )

@@ -9,6 +9,9 @@
 // partitions. An erasure adds its videos to those of each unfinished import, which then leaves them out.
 //
 // A parcel without videos leaves only a receipt, a tag. Tags hold the journal of restores, and the names of a fleet.
+//
+// Totals cannot travel as specially flagged likes: idempotency keys expire too soon to recognize a second run. Their
+// running counts ignore COUNTER_LIVE_BUDGET, or gateways would show old totals long after the command has ended.
 package parcels
 
 import (

@@ -8,6 +8,8 @@
 // It does not stay right if another correction, an import or an erasure comes first. So each of these raises the number
 // of steps in COUNT's position. A correction names the number that it has seen, and COUNT refuses it if the number has
 // changed. The command then reads everything again.
+//
+// COUNT cannot recognize a repeated correction by its content, because the same one can rightly be needed twice.
 package repair
 
 import (

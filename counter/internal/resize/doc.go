@@ -18,4 +18,8 @@
 //
 // The copy's last record is the commit point. Each unpublished like keeps its pane, and each chain goes on. Resize
 // commands fence each other, so a suspended one can do no harm when it wakes up.
+//
+// Counting the likes again instead would miss expired likes, and move late ones. Rebuilding the running counts from
+// the changelog would show clients totals of 0 meanwhile. Publishing the due panes here would need a second
+// implementation of publishing.
 package resize

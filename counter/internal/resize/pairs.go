@@ -49,7 +49,7 @@ func resizable(ctx context.Context, t *viewers.Topics, n int) (viewers.State, er
 		return nil, err
 	}
 	if least := max(len(t.Intents.Partitions), len(t.Pairs.Partitions)); n < least || n > maxOwners {
-		return nil, fmt.Errorf("choose %d to %d partitions: for fewer, export the pairs into a new fleet", least, maxOwners)
+		return nil, fmt.Errorf("choose %d to %d partitions: for fewer, export the viewers' likes into a new fleet", least, maxOwners)
 	}
 	positions, err := t.Positions(ctx)
 	if err != nil {
@@ -204,7 +204,7 @@ func (m *mover) shareWork() {
 		closed = append(closed, pairs.Closed{Video: v})
 	}
 	for _, id := range m.state.Unfinished() {
-		m.t.Cluster.Sayf("Warning: import %s cannot be finished now. The totals keep the likes of its missing pairs.", id)
+		m.t.Cluster.Sayf("Warning: import %s cannot be finished now. Its missing likes stay in the totals.", id)
 	}
 	for _, pos := range m.state {
 		pos.Imports, pos.Closed = imports, closed

@@ -61,7 +61,7 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 	why := ""
 	switch {
 	case p.pos.Group == "":
-		why = "its changelog has no position"
+		why = "its changelog has no checkpoint"
 	case p.pos.From != repartition || p.pos.To != changelog:
 		why = "the repartition topic or the changelog was recreated, and no processor has counted in the new topic yet"
 	case p.pos.Replay < has.From || p.pos.Replay > has.To:

@@ -72,5 +72,5 @@ func startEraser(at cluster.Place) string {
 	if at.OneServer {
 		return "run sudo likes start; if that does not help, read sudo likes logs"
 	}
-	return "start counter eraser, or read its log if it runs: see docs/reference/erasures.md#run-the-eraser"
+	return "start counter eraser, or read its log if it runs: see docs/reference/maintenance.md#run-the-eraser"
 }

@@ -76,8 +76,8 @@ func (l *stageLoss) describe(period string) (what, remedy string) {
 		return fmt.Sprintf("some %s are lost: Kafka deleted them from %s before they were counted", writes, topic),
 			"keep Kafka from deleting more (docs/troubleshooting.md#likes-have-expired), and " + remedy
 	case offsetmeta.GivenUp:
-		return fmt.Sprintf("%s were lost: processors went on without their pairs, and %s no longer had them", writes, topic),
-			"if pairs are still missing, load the last backup with counter restore --only-pairs; " +
+		return fmt.Sprintf("%s were lost: processors went on without their likes, and %s no longer had them", writes, topic),
+			"if viewers' likes are still missing, load the last backup with counter restore --only-pairs; " +
 				"repeat the erasures of that period, and those since the backup"
 	case offsetmeta.Replaced:
 		return fmt.Sprintf("%s may be lost: %s was replaced by a new topic", writes, topic), remedy

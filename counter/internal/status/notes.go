@@ -52,8 +52,8 @@ func (s *sight) waitProblems(add adder, laggard string) {
 func (s *sight) asideProblems(warn adder) {
 	for _, p := range s.Processors {
 		if p.stated.Aside != "" {
-			warn("delete that folder once you have seen that no likes or pairs are missing; the processor may keep running",
-				"processor %s has set stores aside in %q, which no erasure of a viewer or a video reaches",
+			warn("delete that folder once you have seen that no likes are missing; the processor may keep running",
+				"processor %s has quarantined stores in %q, which no erasure of a viewer or a video reaches",
 				p.Name, p.stated.Aside)
 		}
 	}

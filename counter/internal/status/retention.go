@@ -27,8 +27,8 @@ func (s *sight) retentionProblems(add, warn adder) {
 	}
 	if likes, intents := keeps[StagePartition], keeps[StageViewer]; 0 < likes && likes < intents {
 		same := schema.AlterCommand(s.cfg.Brokers, s.cfg.Topics.Ingestion, schema.ByAge, retention.Mark(intents, 0))
-		warn("if you want that, run "+same+"; otherwise give the topic of intents the retention.ms of the likes",
-			"counted likes stay for %v instead of %v, because they must outlast the intents", intents, likes)
+		warn("if you want that, run "+same+"; otherwise give the topic of viewers' requests the retention.ms of the likes",
+			"counted likes stay for %v instead of %v, because they must outlast viewers' requests", intents, likes)
 	}
 }
 

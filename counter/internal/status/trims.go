@@ -40,7 +40,7 @@ func explainStall(cause offsetmeta.Hindrance) (why, remedy string) {
 	case offsetmeta.CountBehind:
 		return "their counts are not final", "solve the other problems, or read the logs of the processors" + then
 	case offsetmeta.ViewerBehind:
-		return "VIEWER does not delete its old intents, and would count them twice without their likes",
+		return "VIEWER does not delete viewers' old requests, and would count them twice without their likes",
 			"solve the problems of VIEWER, or read the logs of the processors" + then
 	case offsetmeta.RequestFailed:
 		return "requests to Kafka fail", `find the error in the processors' warning "old records are overdue for deletion"` + then

@@ -177,15 +177,15 @@ func (v *viewerSight) misfit() *Problem {
 	case intents == 0:
 		return &Problem{
 			fmt.Sprintf("topic %s is missing, so viewers cannot like", v.Config.Intents),
-			"start or restart a processor with COUNTER_VIEWERS=on, which creates it; intents that were waiting are lost",
+			"start or restart a processor with COUNTER_VIEWERS=on, which creates it; requests that were waiting are lost",
 		}
 	case likes == 0:
 		return &Problem{
 			fmt.Sprintf("topic %s is missing, which says who likes what", v.Config.Pairs),
-			"keep " + v.Config.Intents + " and the data folders, and start the processors with COUNTER_VIEWERS=on: they write the pairs back from their stores",
+			"keep " + v.Config.Intents + " and the data folders, and start the processors with COUNTER_VIEWERS=on: they write the viewers' likes back from their stores",
 		}
 	case intents != likes:
-		return &Problem{fmt.Sprintf("topics %s and %s have %d and %d partitions, so intents wait: a resize is unfinished, or somebody has added partitions",
+		return &Problem{fmt.Sprintf("topics %s and %s have %d and %d partitions, so viewers' requests wait: a resize is unfinished, or somebody has added partitions",
 			v.Config.Intents, v.Config.Pairs, intents, likes), resize}
 	}
 	for _, t := range v.tasks {
@@ -194,12 +194,12 @@ func (v *viewerSight) misfit() *Problem {
 		}
 		if t.position != nil && t.position.PairsID != "" && t.position.PairsID != hex.EncodeToString(v.Pairs.ID[:]) {
 			return &Problem{
-				fmt.Sprintf("topic %s is a copy of another topic, so intents wait", v.Config.Pairs),
+				fmt.Sprintf("topic %s is a copy of another topic, so viewers' requests wait", v.Config.Pairs),
 				"stop the copying and all processors, and run counter adopt",
 			}
 		}
 		if t.position != nil && t.position.Owners != likes {
-			return &Problem{fmt.Sprintf("topic %s has %d partitions, but its pairs are spread over %d, so intents wait: a resize is unfinished, or somebody has added partitions",
+			return &Problem{fmt.Sprintf("topic %s has %d partitions, but its likes are spread over %d, so viewers' requests wait: a resize is unfinished, or somebody has added partitions",
 				v.Config.Pairs, likes, t.position.Owners), resize}
 		}
 	}
@@ -224,7 +224,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	}
 	if !s.partial && v.lost == nil && !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
 		warn("once all processors are upgraded, run counter repair, which then changes no total",
-			"the totals do not record yet which of their likes belong to viewers, so the audit cannot compare them with the pairs")
+			"the totals do not record yet which of their likes belong to viewers, so the audit cannot compare them with who likes what")
 	}
 	var oldest time.Time
 	partition := 0
@@ -245,7 +245,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	case nobody:
 		warn(switchOn+", unless viewers are meant to be off", "no processor handles viewers' likes")
 	case overdue && !explained:
-		add("read the log of its processor, which may be restoring pairs; if intents come faster than they are handled, add processors",
+		add("read the log of its processor, which may be restoring its store; if viewers' requests come faster than they are handled, add processors",
 			"viewers' likes in %s/%d have waited since %s", v.Config.Intents, partition, clock(oldest))
 	}
 }
@@ -281,7 +281,7 @@ func (v *viewerSight) unfinished(warn adder, e *Erasures) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(done)) {
 		if done[id] < len(v.tasks) {
-			warn(viewers.FinishImport, "import %s has added only a part of its pairs", id)
+			warn(viewers.FinishImport, "import %s has added only a part of its likes", id)
 		}
 	}
 }

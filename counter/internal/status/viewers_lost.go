@@ -94,7 +94,7 @@ func (s *sight) lostEnd() *Problem {
 	for p := range int32(len(v.tasks)) {
 		if pos := v.tasks[p].position; pos != nil && pos.Refill {
 			return &Problem{
-				fmt.Sprintf("a processor has not finished writing the pairs of %s/%d back from its store", v.Config.Pairs, p),
+				fmt.Sprintf("a processor has not finished writing the likes of %s/%d back from its store", v.Config.Pairs, p),
 				"wait; if that processor has stopped, start it again with the same COUNTER_DATA_DIR",
 			}
 		}
@@ -107,7 +107,7 @@ func (s *sight) lostEnd() *Problem {
 			return &Problem{
 				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Config.Pairs, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+
-					"only if no processor has the pairs, stop all processors, delete the consumer group %s, start them again, and %s",
+					"only if no processor has those likes, stop all processors, delete the consumer group %s, start them again, and %s",
 					v.Config.Intents, p, v.Config.Group, books.BringPairsBack),
 			}
 		}

@@ -37,8 +37,8 @@ type Options struct {
 
 // Flags defines the options as flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
-	f.StringVar(&o.Separator, "separator", "", "what separates cells, if the file leaves doubt: comma, semicolon, tab or bar")
-	f.StringVar(&o.Backslashes, "backslashes", "", "what a backslash is, if the file leaves doubt: escape or text")
+	f.StringVar(&o.Separator, "separator", "", "what separates cells, if the file is ambiguous: comma, semicolon, tab or bar")
+	f.StringVar(&o.Backslashes, "backslashes", "", "what a backslash is, if the file is ambiguous: escape or text")
 	f.BoolVar(&o.ExactIDs, "exact-ids", false, "take ids as they stand, even if they look padded, escaped or mangled")
 	f.StringArrayVar(&o.Accept, "accept", nil,
 		"a column or row that a safety check has stopped at, as `CHECK:NAME` from its message; may be repeated")

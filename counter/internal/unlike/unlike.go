@@ -166,7 +166,7 @@ func (p *Plan) add(row pairs.Row) error {
 // have given anew since the plan was made. Those stay.
 func (p *Plan) Run(ctx context.Context, t *viewers.Topics, path string) (newer int64, err error) {
 	if err := p.save(ctx, path); err != nil {
-		return 0, fmt.Errorf("save the pairs to %s: %w; nothing was changed, and --save names another file", path, err)
+		return 0, fmt.Errorf("save the likes to %s: %w; nothing was changed, and --save names another file", path, err)
 	}
 	err = t.Perform(ctx, "removed", p.Pairs, func(send func(pairs.Intent) error) error {
 		return p.rows.Live(func(row pairs.Row) error { return send(p.intent(row)) })

@@ -42,7 +42,7 @@ func (t *Topics) Perform(ctx context.Context, verb string, n int64, each func(fu
 		}
 		err := pacer.Round(ctx, send)
 		round = nil
-		t.Cluster.Progress(verb, done, n, "pairs")
+		t.Cluster.Progress(verb, done, n, "likes")
 		return err
 	})
 	if err != nil {

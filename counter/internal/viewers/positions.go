@@ -144,5 +144,5 @@ const FinishImport = "run it again with the counter of release 0.16.0; if its fi
 
 // UnfinishedError returns the error for an import of [State.Unfinished].
 func UnfinishedError(id string) error {
-	return fmt.Errorf("import %s has added only some of its pairs: %s", id, FinishImport)
+	return fmt.Errorf("import %s has added only some of its likes: %s", id, FinishImport)
 }

@@ -10,6 +10,9 @@ import (
 	"github.com/bits-and-blooms/bloom/v3"
 )
 
+// A video has one row, so that a read needs one lookup. A key for each part of it would spare the reads before a
+// save, but each request would have to search all levels of the database.
+
 // shards is the number of shards of a table. A shard is locked while a video is read from disk. With many shards, the
 // lock seldom delays a reader of another video.
 const shards = 1024

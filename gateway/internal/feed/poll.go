@@ -13,6 +13,9 @@ import (
 	"distributed-counter/internal/kafka/kclient"
 )
 
+// A second reader for the final counts could use a second CPU, but a save would have to stop both readers to match
+// its offsets, and an idle gateway would send twice as many requests.
+
 // Running counts are due at once, and final counts may wait. A window's end brings a final count for each of its
 // videos, and each costs several rows of the history. So final counts wait in a backlog, and are taken in short turns
 // between the reads of running counts. The backfill gets what they leave of a turn.

@@ -17,4 +17,7 @@
 //
 // Locks are taken in this order: Hub.stateMu or a shard of the feed's table, a Follower, and then either Hub.mu or the
 // locks of a Writer.
+//
+// Totals are not paced in one round for all videos, which would let a busy video delay every other, nor for each
+// video, which would give a page with 30 videos 90 events a second.
 package followers

@@ -6,6 +6,9 @@ import (
 	"distributed-counter/likes"
 )
 
+// An index on the disk would make each final count dearer. The video's days cannot serve as one, since a minute may
+// lack its longer windows.
+
 // An erasure must find all rows of a video. Years of history have thousands of periods, and most videos have rows in
 // few of them. So erasures give each period a Bloom filter of its videos, in memory, and skip the periods that lack the
 // video. Making a filter takes a scan of the period, which these limits bound, in estimated bytes of rows.

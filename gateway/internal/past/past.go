@@ -192,7 +192,7 @@ func (j *job) warn(r *backfill.Report) {
 	}
 	if j.stored && r.NoTotal > 0 {
 		j.Log.Warn("the history lacks some likes of a stored backfill, because their videos were erased, or their totals "+
-			"are too low: see docs/reference/backfill.md",
+			"are too low: see docs/reference/import.md#an-old-backfill",
 			"likes", r.NoTotal, "video", r.FirstNoTotal, "file", j.aside())
 	}
 }

@@ -1,6 +1,11 @@
 // Package ranker computes and keeps the rankings that need a scan: those of an hour or more, and those of a section. A
 // Ranker computes one at a time, within one budget of time, and lets the clients take turns. No caller waits for a
 // computation unless it chooses to. The sums and charts of sections need the same scan, and count as rankings here.
+//
+// Rankings share their budgets, because with a budget for each, one client could multiply the work by asking for many
+// time zones. Trending shows the current window by default, since clients rely on a count that still grows, and the
+// counts of two windows cannot be compared. The week is the seven days up to today, so that it is not empty on
+// Mondays.
 package ranker
 
 import (

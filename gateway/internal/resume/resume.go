@@ -1,5 +1,5 @@
 // Package resume decides what becomes of the counts and the history that a gateway has saved. It has neither a clock
-// nor I/O. "The gateway's folder" in docs/reference/history.md states its rules for operators.
+// nor I/O. docs/reference/history.md states its rules for operators.
 package resume
 
 import (

@@ -5,6 +5,10 @@
 // when it leaves. What the kernel does not take is queued, and written by a goroutine that lasts as long as the
 // queue. A client is dropped if its queue overflows, or if a write takes ten seconds. A connection that cannot be
 // taken over, as with HTTP/2, is always written to in that second way.
+//
+// An event loop would save each client's goroutine, but would need code for each operating system. Streams are not
+// ended after a while: a quick reader would still use up a browser's six connections, and every crowd would have to
+// reconnect all the time.
 package sse
 
 import (

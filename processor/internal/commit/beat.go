@@ -18,6 +18,10 @@ import "time"
 // PARTITION commits.
 //
 // Package pace chooses the length of the interval.
+//
+// A fixed delay for COUNT would suit no two clusters. Saving up unused commits for a burst would need a setting, and
+// the stages would lose their common beat. Each repartition partition commits in every interval, however few likes it
+// has, which is why there are only three by default.
 
 // BeatOf returns the beginning of the interval that contains t. Like t, the result follows the
 // monotonic clock, so setting the system clock cannot prolong a wait.

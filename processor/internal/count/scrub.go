@@ -39,7 +39,7 @@ const (
 
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
 // Without a scrub, old records would be read only when a store is rebuilt from nothing. By then, there might
-// be no store left from which to repair damaged records. See docs/internals/recovery.md.
+// be no store left from which to repair damaged records. See package recovery.
 //
 // It outlasts the attempts of its task, since a round may take longer than the time between two erasures.
 type scrub struct {

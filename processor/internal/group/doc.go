@@ -29,4 +29,10 @@
 //
 // The type detector decides which process is dead. It has no clock and no I/O: its
 // caller reports what happened to the connections.
+//
+// # Rejected designs
+//
+// Shorter sessions would also evict members that are only busy. The group protocol of KIP-848 has no shorter
+// sessions, and its assignment cannot carry the peers' addresses. A vote on who is dead has no majority in a group of
+// two.
 package group

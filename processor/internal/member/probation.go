@@ -16,6 +16,10 @@ import (
 // So the first processor to reach the broker again takes no tasks while the others recover. If the silent broker
 // coordinates a group, the processor cannot tell that group anything, and those tasks move when its session times out.
 // It later gets its old partitions back, unless another processor has had them in between.
+//
+// An unable processor stays in its groups. If it left, counter status could not say what is wrong, and after a
+// broker's failure nobody would be left. A starved one judges by its late timers and not by its lag, because a
+// backlog would follow the tasks to the next processor.
 
 const (
 	// A link that was cut must hold for firstProbation. That outlasts the requests that hung on it. The time doubles,

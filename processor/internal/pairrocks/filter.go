@@ -9,6 +9,10 @@ import (
 	"math/bits"
 )
 
+// Filters are not saved, because they would have to agree with the store after each crash. A store fills its filter a
+// little with each large write, so a quiet site never has one. It gives the filter up once that rules out too little:
+// with 512 MiB, at an estimated 130 to 170 million pairs on one processor.
+
 // A filter knows in memory what a store certainly lacks. A new like asks for two rows that seldom exist, its pair and
 // its viewer's tally, and RocksDB has to ask each of its levels.
 //

@@ -1,5 +1,3 @@
-// Package recovery decides what becomes of a task's store and its changelog when the task starts. It has neither a
-// clock nor I/O. docs/internals/recovery.md explains the tables [Count] and [Viewer].
 package recovery
 
 import (

@@ -200,7 +200,7 @@ func TestHealthyTakeoverGathersNothingFurther(t *testing.T) {
 	}
 }
 
-// The cases are those of docs/internals/recovery.md. Where a later rule would apply too, they have its facts.
+// The cases follow the order of the rules. Where a later rule would apply too, they have its facts.
 func TestRowsOfTheManual(t *testing.T) {
 	for _, tt := range []struct {
 		table  Table

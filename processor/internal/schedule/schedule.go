@@ -4,6 +4,10 @@
 // A task has one transaction under way at most, so running counts and the chunks of a publication take turns. A chunk
 // is ready as soon as its pane is due. Running counts are ready once in each interval. Every turn is kept short, since
 // the other kind waits for it. A resend of all videos fills the time that both leave.
+//
+// A second producer for final counts would not do: chunks contain running counts too, so a lower count could follow a
+// higher one. Concurrent transactions would lose the order of the final counts. Panes that are due together share a
+// transaction, or catching up would consist mostly of beginning and ending transactions.
 package schedule
 
 import (

@@ -9,6 +9,9 @@
 // uses no note that is later than the last one by which VIEWER has deleted.
 //
 // All times are on the brokers' clock.
+//
+// The retention is a margin for audits, idempotency keys and the rebuilding of a lost topic. If the notes are lost,
+// it begins again. PARTITION does not wait for a VIEWER that leaves the deleting to Kafka, or that may not delete.
 package trim
 
 import (

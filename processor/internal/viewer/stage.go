@@ -10,6 +10,17 @@
 // make this guess wrong.
 //
 // A task commits halfway between two commits of PARTITION, so that its open transaction does not delay them.
+//
+// # Rejected designs
+//
+// PARTITION cannot keep the pairs. A rebuild reads likes again, and each would look like a repeat. More ingestion
+// partitions would move viewers away from their pairs, and a long restore would stop every window.
+//
+// One compacted topic for intents and pairs could replace a pair that was counted with an intent that was not.
+//
+// An index of a viewer's likes by time would double the rows of every like, so a page scans the viewer's likes.
+//
+// A resize forwards waiting intents, because it could wait for an empty topic only if the API were stopped.
 package viewer
 
 import (

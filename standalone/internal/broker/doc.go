@@ -40,4 +40,6 @@
 //
 // Callers need not care about any of this. The package depends on the layout of kfake's files;
 // only files.go and state.go know that layout.
+//
+// A fork of kfake would have to follow its frequent changes.
 package broker

@@ -25,6 +25,9 @@
 //
 // PostgreSQL is written through pgx, or with --psql through psql. DATABASE_URL means what it means to libpq, so without
 // that option, the program refuses a setting that pgx is not known to obey.
+//
+// The program does not choose psql by itself, because one URL would then connect differently on two machines. There
+// is no group for each database by default, because ACLs name the group.
 package sink
 
 import (
