@@ -166,7 +166,8 @@ func (c *console) restorePairs(
 		return fmt.Errorf("%w; some likes may be added: run the command again to add the rest", err)
 	}
 	c.done("pairs restored", "checksum", file.Checksum, "added", added)
-	return c.printLine(restored{&file.Summary, "restored"}, "restored "+terminal.Count(added, "like[s] of [a viewer|viewers]"))
+	return c.printLine(restored{&file.Summary, "restored"},
+		"restored "+terminal.Count(added, "like[s] of [a viewer|viewers]"))
 }
 
 func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed bool) string {
@@ -175,7 +176,8 @@ func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed bool) s
 		effect = "Each adds its like again, which the totals have lost."
 	}
 	lines := append(s.Unmatched.Lines(),
-		"The backup has "+terminal.Count(file.Pairs, "like[s] of [a viewer|viewers]")+". This adds those that the fleet lacks. "+effect)
+		"The backup has "+terminal.Count(file.Pairs, "like[s] of [a viewer|viewers]")+
+			". This adds those that the fleet lacks. "+effect)
 	if s.TooFew {
 		lines = append(lines, "Warning: far more viewers' likes look lost than this backup has, so it may be from after the loss. "+
 			"The likes of the others then count as anonymous likes, and nothing reports the loss any more.")

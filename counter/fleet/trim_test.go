@@ -214,9 +214,9 @@ func TestStatusReportsAStalledTrim(t *testing.T) {
 		topic string
 		err   *kerr.Error
 	}{
-		"their counts are not final":             {kmsg.Produce, likes.DefaultTopics().Changelog, kerr.TopicAuthorizationFailed},
+		"their counts are not final":                   {kmsg.Produce, likes.DefaultTopics().Changelog, kerr.TopicAuthorizationFailed},
 		"VIEWER does not delete viewers' old requests": {kmsg.Produce, "likes", kerr.TopicAuthorizationFailed},
-		"requests to Kafka fail":                 {kmsg.OffsetFetch, "", kerr.UnknownServerError},
+		"requests to Kafka fail":                       {kmsg.OffsetFetch, "", kerr.UnknownServerError},
 	} {
 		t.Run(cause, func(t *testing.T) {
 			inTrimmingSite(t, func(s *pairSite, inputs []string) {

@@ -1,6 +1,6 @@
-// Package books reads a running fleet from Kafka, and changes nothing. It is the one place in counter that lists
-// ranges ([Source.Ranges]), finds the last position ([Source.LastPosition]), and reads a compacted topic whole
-// ([CatchUp]). On these it builds the [Cut] of the counts, and the [Books], which have each video's total and pairs.
+// Package books reads a running fleet from Kafka, and changes nothing. It lists ranges ([Source.Ranges]), finds the
+// last position ([Source.LastPosition]), and reads a compacted topic whole ([CatchUp]). On these it builds the [Cut]
+// of the counts, and the [Books], which have each video's total and pairs.
 //
 // The audit relies on this package, so it uses none of the processors' logic. It reads records with the decoders of
 // package record, which were written from the documented formats. The simulation compares it with its own oracle.

@@ -253,7 +253,7 @@ func TestOddChangelogs(t *testing.T) {
 		logs   []log
 		err    string // if empty, the video has 7 likes
 	}{
-		"no checkpoint":        {2, []log{{cat(), position(6)}, {}}, "changelog/1 has no record"},
+		"no position":        {2, []log{{cat(), position(6)}, {}}, "changelog/1 has no record"},
 		"nothing published":  {2, []log{{cat(), position(6)}, {position(likes.Never)}}, "--wait"},
 		"being rebuilt":      {1, []log{{position(6, func(p *window.Position) { p.To = window.TopicID{} }), cat()}}, "rebuilt"},
 		"a mirror":           {1, []log{{cat(), position(6, func(p *window.Position) { p.To[1]++ })}}, "counter adopt"},

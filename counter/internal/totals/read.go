@@ -1,4 +1,5 @@
-// Package totals reads and writes the files of counter import and counter export. See docs/reference/import.md#the-file.
+// Package totals reads and writes the files of counter import and counter export.
+// See docs/reference/import.md#the-file.
 package totals
 
 import (
