@@ -7,6 +7,7 @@
 #   - The version of grocksdb in go.mod fits the installed RocksDB.
 #   - Another version of grocksdb is needed, and the go command selects it with -modfile.
 #   - State is kept in memory, and cgo is not needed.
+# No build uses profile-guided optimization: it brings no steady gain, and each build would compile all libraries anew.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 

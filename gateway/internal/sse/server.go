@@ -9,6 +9,9 @@
 // An event loop would save each client's goroutine, but would need code for each operating system. Streams are not
 // ended after a while: a quick reader would still use up a browser's six connections, and every crowd would have to
 // reconnect all the time.
+//
+// Behind Apache httpd, the gateway must limit the streams itself. Apache's own limit applies to each process, and those
+// of its prefork module have one worker each.
 package sse
 
 import (
