@@ -115,7 +115,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 func TestLongestViewer(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
-	longest := strings.Repeat("猫", likes.MaxViewer/3)
+	longest := strings.Repeat("猫", pairs.MaxViewer/3)
 	alike := longest[:len(longest)-3] + "犬"
 	video := func(i int) string { return fmt.Sprintf("%s%06d", strings.Repeat("v", 122), i) }
 	var table strings.Builder
@@ -207,7 +207,7 @@ func TestExportComparesPairsWithPositions(t *testing.T) {
 		}
 		write(other, stranger+"\tcat", []byte("1000"))
 		warning := func(p int32) string {
-			return fmt.Sprintf("in %s/%d, but its checkpoint says %d,", likes.DefaultPairs, p, positions[p].Pairs)
+			return fmt.Sprintf("in %s/%d, but its checkpoint says %d,", pairs.DefaultPairs, p, positions[p].Pairs)
 		}
 		exports(5, warning(own), warning(other))
 

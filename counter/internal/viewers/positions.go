@@ -52,7 +52,7 @@ func (t *Topics) CheckSpread(positions []*pairs.Position, n int) error {
 
 // NoPosition returns the error for a partition without a position.
 func (t *Topics) NoPosition(p int) error {
-	return fmt.Errorf(`%s/%d has no position: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Config.Pairs, p)
+	return fmt.Errorf(`%s/%d has no checkpoint: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Config.Pairs, p)
 }
 
 // Pairs returns how many pairs there are.
