@@ -213,7 +213,7 @@ func (s *Summary) writeOthers(
 	case balance.Lost():
 		s.warnf(doubt.LostPairs, "%s: %s", balance.Loss(), books.BringPairsBack)
 	default:
-		s.warnf(doubt.SharesDiffer, `the viewers' share differs from the pairs for %s: see "counter audit --viewers"`,
+		s.warnf(doubt.SharesDiffer, `the viewers' share differs from who likes what for %s: see "counter audit --viewers"`,
 			terminal.Count(differ, "video[s]"))
 	}
 	return cmp.Or(err, w.Flush())
