@@ -1,7 +1,7 @@
 //go:build ignore
 
 // This program creates the ingestion topic, and writes old likes from a CSV on standard input. See
-// docs/reference/backfill.md.
+// docs/reference/import.md#count-old-likes-through-kafka.
 package main
 
 import (
