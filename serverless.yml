@@ -4,6 +4,10 @@
 #
 #   npm ci
 #   npx serverless deploy --stage prod --param runtime=provided.al2023 --param kafkaBrokers=HOST:PORT,…
+#
+# "serverless package" and "serverless deploy" compile dist/videos.zip. They warn, and ship the last build instead, if Go
+# is missing, if you have changed the zip, or if you have labeled the build, as with "make build-lambda VERSION=v1.2".
+# "serverless offline" mounts no layers, and its option --reloadHandler has no effect on functions in Node.js or Go.
 service: distributed-counter
 
 # --param NAME=VALUE changes one of these parameters; the letter case of NAME does not matter.

@@ -9,6 +9,17 @@
 # A plain "sam deploy" or "sam local" does not read this file, but dist/videos.yaml, as samconfig.toml says. Each build
 # generates that copy, for one architecture and without the marked parts below, so build after you edit this file.
 # A build of a single other function, as in "sam build Hello", does not generate it.
+# With an environment or a configuration file that names no template, SAM takes this file, or its copy in .aws-sam/build.
+#
+# "sam build" needs Go, refuses --use-container, and keeps the last build's ARCH and VERSIONS. Save files that the
+# function needs, such as a certificate, in dist/videos before it.
+#
+# With a function of your own:
+# - "sam sync" needs -t template.yaml, which publishes versions, and by default runs on arm64.
+# - A Go function takes Runtime: provided.al2023, Metadata: {BuildMethod: go1.x}, and "CGO_ENABLED=0 sam build".
+# - For images, nested stacks and esbuild, add -t .aws-sam/build/template.yaml to "sam deploy" and "sam local". SAM then
+#   ignores samconfig.toml, so give "sam local" your machine's architecture and Kafka:
+#   --docker-network main-net --parameter-overrides Architecture=x86_64 KafkaBrokers=kafka.broker.1.local:9092
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: Takes likes over HTTP and puts each durably into Kafka.

@@ -55,13 +55,13 @@ func TestProceduresKeepTheCharts(t *testing.T) {
 			s.Cfg.Stores = s.outdated
 			s.loseChangelog(procedure.RebuildTopics)
 		}, []step{deleteTopics, {start, (*site).startProcessor}}},
-		{"reference/rare-faults.md", "The stores belong to other topics", (*site).replaceKafka,
+		{"troubleshooting.md", "The stores belong to other topics", (*site).replaceKafka,
 			[]step{{start, (*site).startProcessor}}},
 		{"backup.md", "Restore", nil, []step{{`Start a new fleet`, (*site).startNewFleet}}},
 		{"running.md", "Leaving the bundled Kafka", nil, []step{{`Run the printed commands`, (*site).startNewFleet}}},
 		{"reference/failover.md", "Move to another Kafka cluster", nil,
 			[]step{{`Start a second set`, (*site).startNewFleet}, {`Point the gateways`, (*site).restartGateway}}},
-		{"reference/rare-faults.md", "Rename a topic", nil, []step{{`Change the setting`, (*site).renameTopics},
+		{"troubleshooting.md", "Rename a topic", nil, []step{{`Change the setting`, (*site).renameTopics},
 			{start, (*site).startProcessor}, {`Give the gateways the new name`, (*site).restartGateway}}},
 	} {
 		t.Run(tc.heading, func(t *testing.T) {

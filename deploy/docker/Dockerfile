@@ -7,6 +7,12 @@
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
+# "PROGRAM healthcheck" prints whether the program in a container is ready, or why not.
+#
+# Docker 23 or later reaches BuildKit through the plugin buildx, and an older one needs DOCKER_BUILDKIT=1. Name the
+# services in "docker compose build", or it builds the gateways' image twice at once, which can fail before Docker 29.3.
+# For the updates of Go and Debian, pull the base image before a build. If "docker load" refuses the OCI archive of a
+# release, convert it with "skopeo copy oci-archive:FILE docker-archive:standalone.tar:standalone".
 
 FROM --platform=$BUILDPLATFORM golang:1.27-bookworm AS toolchain
 ENV GOCACHE=/cache/build

@@ -89,13 +89,13 @@ var fleet = dashboard{
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_final_count_delay_seconds`, `5m`)}}},
 		}},
 		{heading: "One like per viewer", height: 7, panels: []panel{
-			{title: "Intents per second", width: 6, kind: areaChart, unit: "short", empty: "No intents",
+			{title: "Viewers' requests per second", width: 6, kind: areaChart, unit: "short", empty: "No requests",
 				text: "Viewers' requests, by result. 'limited' are over `COUNTER_VIEWER_LIKES_PER_HOUR`, " +
 					"and 'full' over the most likes that a viewer can have.",
 				lines: []line{{name: "{{result}}",
 					query: `sum by (result) (rate(likes_viewer_intents_total[$__rate_interval])) > 0`}}},
-			{title: "Intents waiting", width: 6, kind: areaChart, unit: "short", empty: "Nothing waits",
-				text: "Intents that the stage VIEWER still has to handle. If they grow, `counter status` names the cause.",
+			{title: "Viewers' requests waiting", width: 6, kind: areaChart, unit: "short", empty: "Nothing waits",
+				text: "Requests that the stage VIEWER still has to handle. If they grow, `counter status` names the cause.",
 				lines: []line{{name: "partition {{partition}}",
 					query: `max by (partition) (likes_lag_records{stage=~"viewer"}) > 0`}}},
 			{title: "Reads per second", width: 6, kind: areaChart, unit: "short", empty: "No reads",
@@ -103,9 +103,9 @@ var fleet = dashboard{
 					"503 means that the viewer's processor is restoring, behind or out of reach.",
 				lines: []line{{name: "{{code}}",
 					query: `sum by (code) (rate(likes_gateway_requests_total{resource=~"viewer.*"}[$__rate_interval])) > 0`}}},
-			{title: "Pairs", width: 6, unit: "short", empty: "No pairs",
-				text:  "Pairs of a viewer and a liked video. A partition is missing while no processor leads it.",
-				lines: []line{{name: "pairs", color: "blue", query: `sum(max by (partition) (likes_viewer_pairs)) > 0`}}},
+			{title: "Viewers' likes", width: 6, unit: "short", empty: "No likes",
+				text:  "The stored likes of viewers. A partition is missing while no processor leads it.",
+				lines: []line{{name: "likes", color: "blue", query: `sum(max by (partition) (likes_viewer_pairs)) > 0`}}},
 		}},
 		{heading: "Processors", height: 7, panels: []panel{
 			{title: "Left to restore", width: 8, kind: areaChart, unit: "short",
@@ -130,7 +130,7 @@ var fleet = dashboard{
 					"leave the machine more free memory, or use a faster disk.",
 				lines: []line{{name: "{{instance}} {{stage}}", query: lookUpSeconds + ` / (` + lookUps + ` > 0)`}}},
 			{title: "Look-ups per second", width: 8, unit: "short",
-				text:  "COUNT looks up videos for their running and final counts, and VIEWER the pairs of viewers.",
+				text:  "COUNT looks up videos for their running and final counts, and VIEWER the likes of viewers.",
 				lines: []line{{name: "{{instance}} {{stage}}", query: lookUps}}},
 		}},
 		{heading: "Gateways", height: 7, panels: []panel{
@@ -160,7 +160,7 @@ var fleet = dashboard{
 				text: "The gateway's log gives the cause, which is usually a full disk. Totals go on. " +
 					"Make room within a week, while Kafka has the final counts.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_folder_failing) > 0`}}},
-			{title: "Histories set aside", width: 6, unit: "short", empty: "No history is missing",
+			{title: "Quarantined histories", width: 6, unit: "short", empty: "No history is missing",
 				text:  "The charts of these gateways lack their older days. The gateway's log names the way back.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_history_set_aside) > 0`}}},
 		}},

@@ -126,7 +126,7 @@ Only the scripts of [one server](../one-server.md#change-the-settings) read thes
 | ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](../one-server.md#copy-the-backups) are kept; older ones are deleted only after a good backup of the same fleet that shows no great drop | a number of days |
 | ´LIKES_BACKUP_REMOTE´ | none | where rclone [copies each backup](../one-server.md#copy-the-backups) | a remote and a folder, such as store:bucket/likes |
 | ´LIKES_DATABASE_URL´ | none | [your database](../one-server.md#counts-in-your-database), into which ´counter-sql´ copies the counts | a URL that begins with postgres:// or postgresql://, PostgreSQL's keywords, or the absolute path of a SQLite file |
-| ´LIKES_DATABASE_OPTIONS´ | none; the set-up writes ´--pairs´ | [the options](server.md#your-database) of ´counter-sql´ | some of --pairs, --no-windows, --psql and --group=NAME, with spaces between them |
+| ´LIKES_DATABASE_OPTIONS´ | none; the set-up writes ´--pairs´ | [the options](../one-server.md#counts-in-your-database) of ´counter-sql´ | some of --pairs, --no-windows, --psql and --group=NAME, with spaces between them |
 `
 
 func (s subject) has(name string) bool {

@@ -144,7 +144,7 @@ test_history() {
 
   step "restore a history that was set aside, and delete its file"
   follow "Fetch a copy of the history"
-  follow "Restore a history that was set aside"
+  follow "Restore a quarantined history"
   await prints '^0$' past_of gateway-0
   await agrees gateway-1
   type_in_the_shell "rm /proc/1/root$aside; exit"

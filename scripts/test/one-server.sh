@@ -171,7 +171,7 @@ block() {
   local flag=""
   [ "$runner" = systemd ] || flag=" --compose"
   awk -v heading="## $1" -v start="\`\`\`$2" '/^## / { here = $0 == heading } /^```$/ { code = 0 }
-    code; here && $0 == start { code = 1 }' docs/one-server.md docs/reference/server.md |
+    code; here && $0 == start { code = 1 }' docs/one-server.md |
     sed "s|setup.sh likes|setup.sh$flag likes|; s|likes.example.com|likes.localhost|; s|https://example.com|$site|" | grep .
 }
 
@@ -210,8 +210,11 @@ erases() {
 
 total_is() { curl --silent "$counter/totals?id=$1" | grep -E "\"$1\":$2[,}]"; }
 
+# snippet prints the button's lines from the README, with the name of this test's server.
+snippet() { awk '/^```$/ && code { exit } code; /^```html$/ { code = 1 }' README.md | sed 's|likes.example.com|likes.localhost|' | grep .; }
+
 # visit ARGUMENT… lets the one guest of this test visit the site: see visit.mjs.
-visit() { node web/browser/visit.mjs "$work/guest.json" $site "$(block "Set it up" html)" "$@"; }
+visit() { node web/browser/visit.mjs "$work/guest.json" $site "$(snippet)" "$@"; }
 
 # like VIEWER VIDEO [ARGUMENT…] sends a user's like with a token of sign_in, and prints the status.
 like() { status --request PUT --oauth2-bearer "${tokens[$1]}" "${@:3}" "$counter/api/viewers/me/likes/$2"; }

@@ -34,7 +34,7 @@ func TestBehindApache(t *testing.T) {
 		tool.Missing(t, "apache2-bin")
 	}
 	t.Parallel()
-	block := manualBlock(t, "reference/fleet.md", "apache")
+	block := manualBlock(t, "running.md", "apache")
 	setting := regexp.MustCompile(`COUNTER_GATEWAY_CLIENTS=\d+`).FindString(block)
 	if setting == "" {
 		t.Fatalf("the manual's block must name a value of COUNTER_GATEWAY_CLIENTS:\n%s", block)

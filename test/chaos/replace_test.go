@@ -24,7 +24,7 @@ func TestReplaceBroker(t *testing.T) {
 }
 
 func testReplaceBroker(t *testing.T, bin string, dynamic bool) {
-	page := openRunbook(t, "docs/reference/rare-faults.md#replace-a-broker")
+	page := openRunbook(t, "docs/troubleshooting.md#replace-a-broker")
 	brokers := installBrokers(t, page, dynamic)
 	replaced := brokers[2]
 	w := newTenant(t, brokers[0], bin, "COUNTER_REPLICATION=3")

@@ -90,9 +90,9 @@ func (j *Job) RunRclone(ctx context.Context, names []string, arguments ...string
 		return fmt.Errorf("%w: install it with: sudo apt-get install rclone", err)
 	case strings.Contains(text, "knownhosts:"), strings.Contains(text, "known_hosts_file"):
 		return fmt.Errorf("nothing was sent to the SFTP server, because %s lacks its key: "+
-			"check that key, and add it as docs/reference/server.md#copies-over-sftp shows", knownHosts)
+			"check that key, and add it as docs/one-server.md#copies-over-sftp shows", knownHosts)
 	}
 	return fmt.Errorf(`copy the backups: rclone: %w: add or correct the remote with "sudo likes rclone config"; `+
 		"a backup cannot read /home or /root, nor write to a folder of this server "+
-		"(docs/reference/server.md#what-a-backup-may-use)", err)
+		"(docs/one-server.md#what-a-backup-may-use)", err)
 }

@@ -159,7 +159,7 @@ func (s *sight) replicaProblems(add, block adder) {
 			"%s down: there is no leader for %s", who, strings.Join(leaderless, ", "))
 	} else if behind > 0 {
 		add("start the brokers that are down, before another one fails; if one was down for more than a day, "+
-			"first follow docs/reference/rare-faults.md#one-broker-was-down-for-more-than-a-day",
+			"first follow docs/troubleshooting.md#one-broker-was-down-for-more-than-a-day",
 			"%s down or behind: copies are missing for %d of the partitions", who, behind)
 	}
 }

@@ -145,7 +145,7 @@ spec:
           annotations:
             summary: 'The changelog is damaged: the stores of {{ $labels.instance }} are the only copy of some counts'
             remedy: 'Keep the stores, and follow the advice in the line "a restore would fail" in the log of {{ $labels.instance }}.'
-            runbook_url: '{{ $externalLabels.likes_repository }}docs/reference/rare-faults.md#the-changelog-is-damaged'
+            runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#the-changelog-check'
         - alert: RunningCountsWait
           expr: max without (partition) (max_over_time(likes_running_wait_seconds[2m])) > 5
           for: 4m
@@ -227,8 +227,8 @@ spec:
           for: 5m
           labels: {severity: ticket}
           annotations:
-            summary: '{{ $labels.instance }} has set its history aside, so its charts lack the older days'
-            remedy: 'Its log names the file. Follow "Bring back a history that was set aside" in docs/reference/history.md within a week, or delete the file if you do not want that history.'
+            summary: '{{ $labels.instance }} has quarantined its history, so its charts lack the older days'
+            remedy: 'Its log names the file. Follow docs/reference/history.md#bring-back-a-history-that-was-set-aside within a week, or delete the file if you do not want that history.'
         - alert: HistoryBehind
           # Only the lag behind the totals counts, since GatewayStale reports the rest. A large window may cause such a
           # lag, but it must be gone when the next ten-minute window ends.

@@ -85,7 +85,7 @@ func (m *metrics) register(r prometheus.Registerer, f *Feed) error {
 	}, func() float64 { return oneIf(f.Status().FolderFailing) })
 	aside := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_set_aside",
-		Help: "Histories that the gateway has set aside by itself, and that are neither restored nor deleted. " +
+		Help: "Histories that the gateway has quarantined by itself, and that are neither restored nor deleted. " +
 			"The charts lack their days. The copies that restores and backfills make do not count.",
 	}, func() float64 { return float64(f.unrestored()) })
 	for _, c := range []prometheus.Collector{

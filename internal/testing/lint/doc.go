@@ -1,4 +1,4 @@
 // Package lint has the tests that keep the repository in shape: which package may import which, what is linked into
-// each program, which packages other modules can import, and that the manual lists every metric. It has no code of
+// each program, which packages other modules can import, and that every metric has a help text. It has no code of
 // its own.
 package lint

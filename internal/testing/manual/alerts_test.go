@@ -45,6 +45,21 @@ func TestAlertsLinkToTheirRemedies(t *testing.T) {
 	}
 }
 
+func TestManualNamesEveryAlert(t *testing.T) {
+	tables := sectionAt(t, "docs/monitoring.md", "alerts")
+	paging, others, _ := strings.Cut(tables, "The severity `ticket`")
+	for _, rule := range strings.Split(readText(t, "deploy/prometheus/rules.yml"), "- alert: ")[1:] {
+		name, _, _ := strings.Cut(rule, "\n")
+		table := others
+		if strings.Contains(rule, "severity: page") {
+			table = paging
+		}
+		if !strings.Contains(table, "`"+name+"`") {
+			t.Errorf("docs/monitoring.md lacks %s in the table of its severity", name)
+		}
+	}
+}
+
 // sectionAt returns the text between a page's anchor and the next heading.
 func sectionAt(t *testing.T, page, anchor string) string {
 	t.Helper()

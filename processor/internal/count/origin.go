@@ -151,7 +151,7 @@ func (s *stage) otherOrigin(o origin) error {
 	if was == is {
 		kind, was, is, setting = "topic", o.Changelog, s.origin.Changelog, "the names of the topics"
 	}
-	return health.Stopf("the stores in %s were filled from %s %q, not %q: correct %s, or start without the old counts in an empty COUNTER_DATA_DIR (in a container, a new volume); to keep them, see docs/running.md#on-your-own-kafka [code=foreign_stores]",
+	return health.Stopf("the stores in %s were filled from %s %q, not %q: correct %s, or start without the old counts in an empty COUNTER_DATA_DIR (in a container, a new volume); to keep them, see docs/troubleshooting.md#the-stores-belong-to-other-topics [code=foreign_stores]",
 		s.DataDir, kind, was, is, setting)
 }
 

@@ -151,7 +151,7 @@ func newTaskMetrics(auto promauto.Factory) TaskMetrics {
 			[]string{"stage", "partition", "reason"}),
 		standby: gauge("standby_lag_records",
 			"Records that a standby task still has to read from the changelog (stage=count) "+
-				"or from the topic of positions (stage=partition). "+
+				"or from the topic of checkpoints (stage=partition). "+
 				"Only partitions that this process follows have a value."),
 	}
 }

@@ -49,18 +49,18 @@ func NewService(secret string, r prometheus.Registerer) *Service {
 	s := &Service{
 		secret: secret, views: make(map[int32]*view),
 		intents: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_intents_total",
-			Help: "Viewers' intents, by result. An intent created or removed a pair (liked, unliked), " +
+			Help: "Viewers' requests, by result. A request added or removed a like (liked, unliked), " +
 				"changed nothing (unchanged), was an erasure (erased), was passed on to its viewer's partition " +
 				"(forwarded), or could not be read (malformed). A like is refused if its viewer has reached " +
-				"the limit per hour (limited) or has too many pairs (full), or if the video is being erased " +
-				"(closed). The result imported counts pairs, not intents."}, []string{"result"}),
+				"the limit per hour (limited) or has too many likes (full), or if the video is being erased " +
+				"(closed). The result imported counts likes, not requests."}, []string{"result"}),
 		reads: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_reads_total",
 			Help: "Reads of viewers' likes that this processor has answered, by HTTP status. " +
 				"401 means that the gateway has another COUNTER_VIEWERS_SECRET, 409 that it reads another Kafka " +
 				"cluster, and 410 that the write of a receipt is lost. A few answers of 421 and 503 are normal " +
 				"while a partition moves to another processor."}, []string{"code"}),
 		pairs: auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "viewer_pairs",
-			Help: "Pairs of a viewer and a liked video, in each partition that this process leads."}, []string{"partition"}),
+			Help: "Stored likes of viewers, in each partition that this process leads."}, []string{"partition"}),
 	}
 	// All series begin at 0, so that an alert sees their first increase.
 	for result := range len(ledger.Changes{}.Results) {

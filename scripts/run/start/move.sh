@@ -78,7 +78,7 @@ refuse_move() {
     printf '    %s\n' "$stop" ${delete:+"$delete"} "make $(start_again "${programs[@]}")"
     say
     say "The old counts stay in the old Kafka, and a gateway with a folder sets its history aside there."
-    say "To take the counts along, first make a backup: see \"On your own Kafka\" in docs/running.md."
+    say "To take the counts along, first make a backup: see \"Leaving the bundled Kafka\" in docs/running.md."
     say "If the old Kafka has lost its data, keep the stores: they are the last copy."
     say "$1"
     say "To return later, set KAFKA_BROKERS back, and make start-processor RUNNER=$runner$back prints the commands."

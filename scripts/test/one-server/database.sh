@@ -72,14 +72,14 @@ eventually "the table has lost the video's viewers" liked_by 3 ""
 
 say "== Read Kafka from another machine"
 on sh -ec 'useradd -m -p "*" reader; mkdir -p /home/reader/.ssh /run/sshd .ssh; ssh-keygen -q -N "" -f .ssh/id_rsa -t rsa'
-echo "$(grep -o 'restrict,[^ ]*' docs/reference/server.md) $(<"$server/root/.ssh/id_rsa.pub")" \
+echo "$(grep -o 'restrict,[^ ]*' docs/one-server.md) $(<"$server/root/.ssh/id_rsa.pub")" \
   >"$server/home/reader/.ssh/authorized_keys"
 printf '%s\n' 'StrictHostKeyChecking no' 'ProxyCommand nsenter --net=/proc/1/ns/net /usr/sbin/sshd -i' >"$server/root/.ssh/config"
 # The other machine is a network of its own, from which only SSH leads to the server.
 (
   export -f on && export init server
   unshare --net bash -euc "ip link set lo up
-    on $(grep -o 'ssh -N .*' docs/reference/server.md) -f -M -S tunnel -L 9312:127.0.0.1:9312
+    on $(grep -o 'ssh -N .*' docs/one-server.md) -f -M -S tunnel -L 9312:127.0.0.1:9312
     trap 'on ssh -S tunnel -O exit server' EXIT
     on env KAFKA_BROKERS=127.0.0.1:9094 /opt/likes/bin/counter export | grep -x 1,2
     if curl --silent 127.0.0.1:9312/readyz; then exit 1; fi

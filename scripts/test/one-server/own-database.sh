@@ -63,7 +63,7 @@ if [ "$runner" = systemd ]; then
   echo LIKES_BACKUP_REMOTE=nas:/mnt/nas >>"$settings"
   on likes restart
   refused what-a-backup-may-use on likes backup
-  sed -n '/^## What a backup may use/,/^With Compose/s/^    //p' docs/reference/server.md |
+  sed -n '/^## What a backup may use/,/^With Compose/s/^    //p' docs/one-server.md |
     install -D /dev/stdin -m 644 "$server/etc/systemd/system/likes-backup.service.d/override.conf"
   on systemctl daemon-reload
   on likes backup

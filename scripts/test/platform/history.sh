@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the chores of the history in Compose:  scripts/test/platform/history.sh
-# It runs the commands under "The history in Compose" in docs/reference/fleet.md, with its own project, network and
+# It runs the commands under "The history in Compose" in docs/running.md, with its own project, network and
 # ports, and compares both gateways with a recount after each chore. The images must be built.
 # Needs Linux.
 set -euo pipefail
@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 . scripts/test/history.sh
 unset KAFKA_VERSION KAFKA_BROKERS "${!COUNTER_@}"
 
-dir=$(mktemp -d) name=counter-history-$$ manual=$PWD/docs/reference/fleet.md began=$(date -u +%FT%H:%M:00Z)
+dir=$(mktemp -d) name=counter-history-$$ manual=$PWD/docs/running.md began=$(date -u +%FT%H:%M:00Z)
 export COMPOSE_FILE=$PWD/docker-compose.yml COMPOSE_PROJECT_NAME=$name NETWORK=$name NETWORK_IS_MINE=true ENV_FILE=$dir/env
 export COMPOSE_PROGRESS=quiet PUBLISH_ON=127.0.0.1 KAFKA_PORT=$((RANDOM % 10000 + 20000)) API_PORT=0 GATEWAY_1_PORT=0 GATEWAY_2_PORT=0
 while tcp_answers 127.0.0.1 $KAFKA_PORT; do KAFKA_PORT=$((KAFKA_PORT + 1)); done
