@@ -58,7 +58,7 @@ params:
     # key. The secret must be encrypted with the default key of Secrets Manager. Give the gateways its text, too.
     ticketSecret: ""
     ticketFor: all # with likes, ticketSecret leaves the list of videos as listings says
-    # With "on", the routes under /viewers give each viewer one like per video (docs/reference/viewers.md). They need apiKeys or
+    # With "on", the routes under /viewers give each viewer one like per video (docs/reference/backend.md#viewers). They need apiKeys or
     # tokens, and processors with COUNTER_VIEWERS=on.
     viewers: "off"
     # With "on", POST /guests gives a browser the token of a new viewer. It needs viewers and tokenSecret.

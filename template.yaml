@@ -116,7 +116,7 @@ Parameters:
     AllowedValues: ["off", "on"]
     Description: >-
       If set to "on", the routes under /viewers give each viewer one like per video. They need ApiKeys or tokens, and
-      processors with COUNTER_VIEWERS=on. See docs/reference/viewers.md.
+      processors with COUNTER_VIEWERS=on. See docs/reference/backend.md#viewers.
   IntentsTopic:
     Type: String
     Default: viewer_intents

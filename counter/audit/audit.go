@@ -1,5 +1,5 @@
 // Package audit offers "counter audit" to Go programs. It recounts what Kafka still holds while likes come in, and
-// changes nothing. Begin with [ConfigFromEnv]. docs/reference/go.md says how to import the package, and
+// changes nothing. Begin with [ConfigFromEnv]. docs/reference/http.md#the-go-api says how to import the package, and
 // docs/reference/maintenance.md#audit explains the findings.
 package audit
 

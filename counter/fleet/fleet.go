@@ -1,6 +1,6 @@
 // Package fleet offers the verbs of the command counter to Go programs. Pass the result of [ConfigFromEnv] to [Open].
-// A method refuses what its verb refuses, but asks for no confirmation. docs/reference/go.md says how to import the
-// package, and "counter help" describes each command.
+// A method refuses what its verb refuses, but asks for no confirmation. docs/reference/http.md#the-go-api says how
+// to import the package, and "counter help" describes each command.
 //
 // Look, Backup, AwaitFinal and PlanAdoption change nothing in Kafka.
 package fleet

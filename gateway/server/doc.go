@@ -1,7 +1,7 @@
 // Package server is the gateway: it sends counts to clients over Socket.IO, answers
 // requests for them over HTTP, and serves the page.
 //
-// docs/reference/routes.md lists the routes and events. It is generated from the tables in routes.go.
+// The page /docs lists the routes and events. It is generated from the tables in routes.go.
 //
 // Callers need not care how the feed of counts, the Socket.IO server and HTTP work
 // together, nor how clients are limited.

@@ -72,7 +72,7 @@ const documentText = "Likes are sent to the API, and counts are read from the ga
 	"from the gateway's /docs/openapi-api.json and /docs/openapi-gateway.json. as_of in a response is the instant up " +
 	"to which its counts are complete; stale is true while Kafka or the processors are down or lag behind. " +
 	"The headers " + response.AsOfHeader + " and " + response.StaleHeader + " carry the values of as_of and stale, " +
-	"too. For CSV and pictures, only the headers carry them."
+	"too. For CSV and pictures, only the headers carry them. " + reference.Strictness
 
 const postedText = "POST without a body gets the same stream. Use it on a page with a service worker, " +
 	"which may keep a GET open after the page is gone."
@@ -177,7 +177,8 @@ func viewerOperation(errorContent map[string]any) map[string]any {
 		"responses": object{
 			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
 				"content": object{"application/json": answer}},
-			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which."),
+			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which. " +
+				"A receipt is also refused if it is another viewer's, or older than a resize: read again without it."),
 			"401": object{"$ref": "#/components/responses/unauthorized"},
 			"403": failure("The token is that of another viewer; or counts were asked for without valid tickets."),
 			"404": object{"$ref": "#/components/responses/off"},

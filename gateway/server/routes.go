@@ -16,7 +16,7 @@ import (
 )
 
 // route is a resource of the read API. The variable routes is used both to match requests
-// and to generate the reference at /docs and docs/reference/routes.md, so both list every route.
+// and to generate the reference at /docs, which therefore lists every route.
 type route struct {
 	path    string // with {id} for a video id
 	name    string // the value of the label "resource" in metrics
@@ -57,7 +57,9 @@ var (
 			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
 	afterParameter = query.Parameter{Name: "after", Example: "3.1207.5f0c9a1e",
 		Text: "The receipt of a viewer's write. The response then has the member 'counted': true if the counts " +
-			"include that write, and false if they may lack it. The request does not wait for it."}
+			"include that write, and false if they may lack it. The request does not wait for it. " +
+			"It is also false for a receipt that is foreign or has expired, while running counts wait for " +
+			"COUNTER_LIVE_BUDGET, and if the gateway may not see the processors' topics and groups."}
 	ticketParameter = query.Parameter{Name: "ticket", Example: "1798761600.Wq3…",
 		Text: "The video's ticket. It is needed if COUNTER_TICKET_SECRET guards counts, unless the request has a key."}
 	ticketsParameter = query.Parameter{Name: "ticket", Example: []string{"1798761600.Wq3…", "0.h7F…"},

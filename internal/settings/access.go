@@ -53,26 +53,20 @@ func accessRows() []Setting {
 	const both = "api, gateway"
 	return append([]Setting{
 		row("COUNTER_ANONYMOUS", "auto", both,
-			"what callers without a server key may write: with single, one like per request, but no batches or unlikes; "+
-				"with open, everything; with off, nothing. auto is off with tokens or guests, and otherwise single, "+
-				"but open for the own machine of a trial. With viewers and only server keys, an API server needs another value",
+			"what callers without a server key may write (see access.md); with viewers and only server keys, an API server needs another value than auto",
 			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "auto", "open", "single", "off")),
 		row("COUNTER_VIDEO_IDS", "", both,
-			"what the whole id of a liked video must match; a like of another id gets 404, and stores nothing. "+
-				"A gateway uses it for the examples at /docs",
+			"what the whole id of a liked video must match; other likes get 404",
 			kind{"a regular expression in RE2's syntax, such as [0-9]{1,9}", func(s *Settings, v string) error {
 				s.VideoIDs = v
 				_, err := likes.ParseIDRule(v)
 				return err
 			}}),
 		row("COUNTER_LISTINGS", "auto", both,
-			"with auto, rankings and the site's sums and history need a key, except on the own machine of a trial; "+
-				"with private, so do the built-in page and the list of videos; with public, nothing does. "+
-				"The counts of named videos need no key. If they need tickets, auto means private, and public is refused",
+			"what needs a key: with auto, rankings and the site's sums; with private, also the page and the list of videos. If counts need tickets, auto means private, and public is refused",
 			oneOf(func(s *Settings, v string) { s.Listings = v }, "auto", "public", "private")),
 		row("COUNTER_API_KEYS", "", both,
-			"the keys of your servers, which may write anything at any rate, and read-only keys; "+
-				"`counter key` makes a key and its entry",
+			"the server keys and read-only keys; `counter key` makes an entry",
 			serverKeys()).
 			hidden(),
 		row("COUNTER_TOKEN_ISSUER", "", both,
@@ -105,22 +99,18 @@ func accessRows() []Setting {
 		row("COUNTER_TOKEN_SECRET_ID", "", api, "a secret in AWS Secrets Manager whose whole value a Lambda uses instead of COUNTER_TOKEN_SECRET",
 			text(func(s *Settings) *string { return &s.TokenSecretID }, 2048)),
 		row("COUNTER_GUESTS", "off", both,
-			"whether POST /guests gives a browser the token of a new viewer; it needs viewers and COUNTER_TOKEN_SECRET. "+
-				"With local, standalone admits guests from its own machine without a secret, "+
-				"as long as anybody may name any viewer; otherwise local means off",
+			"whether POST /guests makes viewers; it needs viewers and COUNTER_TOKEN_SECRET. With local, standalone admits guests from its own machine without a secret, as long as anybody may name any viewer",
 			guestsMode()),
 		row("COUNTER_GUESTS_PER_HOUR", "60", api,
 			"how many new guests one API server, or one instance of a Lambda, gives one client address in an hour; "+
 				"0 sets no limit",
 			integer(func(s *Settings) *int { return &s.GuestsPerHour }, 0, 1_000_000)),
-		row("COUNTER_API_RATE", "0", api, "how many writes a second one API server takes from one client address, in bursts of up to ten times as many; further writes get status 429; a batch is one write; callers with a server key are exempt; 0 sets no limit; a Lambda ignores it",
+		row("COUNTER_API_RATE", "0", api, "the most writes a second from one address without a server key, in bursts of ten times as many; 0 sets no limit; a Lambda ignores it",
 			integer(func(s *Settings) *int { return &s.API.Rate }, 0, 1_000_000)),
-		row("COUNTER_API_ADDRESS_HEADER", "", api, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. COUNTER_API_CONNECTIONS_PER_ADDRESS then does not apply",
+		row("COUNTER_API_ADDRESS_HEADER", "", api, "a header, such as X-Forwarded-For, whose last entry is the client's address. Set it only if your proxy always does. COUNTER_API_CONNECTIONS_PER_ADDRESS then does not apply",
 			header(func(s *Settings) *string { return &s.API.AddressHeader })),
 		row("LIKES_TRUSTED_PROXIES", "", both,
-			"the addresses of a CDN that stands before your own proxy. In COUNTER_API_ADDRESS_HEADER and "+
-				"COUNTER_GATEWAY_ADDRESS_HEADER, the client is the last entry that is not one of these, "+
-				"so each proxy must append to that header",
+			"the addresses of a CDN before your proxy. The client is the last other entry in the address header, so each proxy must append to it",
 			kind{"a list of addresses and ranges, such as 192.0.2.0/24,2001:db8::/32", setTrustedProxies}),
 	}, ticketRows()...)
 }

@@ -19,7 +19,7 @@ const pageFile = "../../docs/reference/settings.md"
 // introduction is the text above the tables, with ´ in place of a backtick.
 const introduction = `# Settings
 
-This page lists [all settings](#all-settings), by subject. Programs read them from the environment, once, at the start. An empty value counts as not set.
+Programs read [their settings](#all-settings) from the environment, once, at the start. An empty value counts as not set.
 A value that is not accepted, or an unknown ´COUNTER_…´, stops the start with an error. An ´OTEL_…´ value that is not accepted is ignored, with a warning.
 This page is written by ´go test ./internal/settings -rewrite´.
 
@@ -35,21 +35,24 @@ This page is written by ´go test ./internal/settings -rewrite´.
 | address | ´localhost:9100´, ´:9100´ | the port goes up to 65535, and 0 means any free one |
 | topic name | ´staging.likes´ | letters, digits, dots, dashes and underscores |
 | text | | without control characters; the tables give its length in bytes |
+| brokers | ´localhost:9094´, ´kafka://one:9092,two:9092´ | |
+| origins | ´*´, ´none´, ´https://example.com,https://*.example.com´ | |
+| PEM | | the path of a PEM file, or PEM text |
+| key=value list | ´api-key=abc,x-tenant=likes´ | in a value, write a comma as ´%2C´ and a percent sign as ´%25´ |
 
 ## config/.env
 
-´make´ and Docker Compose read this file, in Compose's syntax. It is UTF-8; a BOM and CRLF are fine. ´make´ skips a line that it cannot read, and warns with its number; Compose refuses such a line.
+´make´ and Docker Compose read this file, in Compose's syntax. ´make´ warns of a line that it cannot read, and Compose refuses it.
 
-    # With make, the environment wins over the file.
     MODE=prod                       # a comment follows a space
     COUNTER_KAFKA_USER="a \"b\""    # escapes: \" \\ \$ \n \r \t
     COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
 
-A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins.
+A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. The last value of a name wins.
 
 ## With make
 
-´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to the processes, containers and Lambdas that it starts. The command line wins over the shell, and the shell over the file. ´make´ warns of each setting that it cannot apply. A program that is already running keeps its settings, and ´make´ names those that differ. To apply them, stop the program first:
+´make´ passes settings on to all that it starts, and warns of those that it cannot apply. Its command line wins over the shell, and the shell over ´config/.env´. A running program keeps its settings, so stop it first:
 
     make stop-api start-api COUNTER_ANONYMOUS=off
 
@@ -68,20 +71,24 @@ A bare ´docker compose´ takes [only a few settings](../../deploy/docker/shell.
 
 ## All settings
 
-The column "read by" names the programs that a setting is for; ´standalone´ has the API, a processor and a gateway. Run ´counter´ and ´counter-sql´ with the fleet's settings, because they also find the topics by them. ´counter´ takes the group, the numbers of partitions, the times and the settings of viewers and tokens from them too. Some settings come from [the original counter](../internals/design.md#the-original-counter).
-
+The column "read by" names the programs that a setting is for; ´standalone´ has the API, a processor and a gateway. Run ´counter´ and ´counter-sql´ with the fleet's settings, from which they take the topics, groups and times. Some settings come from [the original counter](../internals/design.md#the-original-counter).
 `
 
-// spellings shortens the column "accepted" by what the section "Spellings" says once. Error messages keep the whole text.
+// spellings shortens the rows by what the introduction says once. Error messages keep the whole text.
 var spellings = []struct{ pattern, short string }{
 	{`on or off, true or false, yes or no, 1 or 0`, "on or off"},
 	{`a duration from (\w+ to \w+) in whole milliseconds, such as 250ms, 5s or 1m30s`, "$1"},
 	{`a number from (\d+ to \d+), in whole MiB or with a unit, such as 1GiB`, "$1 MiB"},
 	{`a number from (\d+ to \d+)`, "$1"},
 	{`host:port or :port, the port from 0 \(any free one\) to 65535`, "an address"},
-	{`a topic name: (\d+ to \d+) letters, digits, dots, dashes and underscores`, "a topic name of $1 characters"},
+	{`a topic name: (\d+ to \d+) letters, digits, dots, dashes and underscores`, "$1 characters"},
 	{`a text of (\d+ to \d+ bytes)`, "$1"},
 	{` without control characters`, ""},
+	{`a list such as localhost:9094 or [^|]*`, "brokers "},
+	{`\* alone, none, or a list of origins [^|]*`, "origins "},
+	{`the path of a PEM file, or PEM text`, "PEM"},
+	{`a list such as [^|]* a percent sign as %25`, "a key=value list"},
+	{`api, processor, gateway, counter, counter-sql`, "all"},
 }
 
 // subject is a section of the page.
@@ -161,14 +168,11 @@ func page(t *testing.T) string {
 		bySubject[titles[0]] = append(bySubject[titles[0]], rows[i])
 	}
 
-	var contents, sections strings.Builder
+	var sections strings.Builder
 	for _, s := range subjects {
-		anchor := strings.NewReplacer(" ", "-", ",", "").Replace(strings.ToLower(s.title))
-		fmt.Fprintf(&contents, "- [%s](#%s)\n", s.title, anchor)
 		fmt.Fprintf(&sections, "\n### %s\n\n%s%s", s.title, head, strings.Join(bySubject[s.title], ""))
 	}
-	contents.WriteString("- [One server](#one-server)\n")
-	return strings.ReplaceAll(introduction+contents.String()+sections.String()+oneServer, "´", "`")
+	return strings.ReplaceAll(introduction+sections.String()+oneServer, "´", "`")
 }
 
 // docs/reference/settings.md lists every setting; "go test ./internal/settings -rewrite" writes it.

@@ -12,29 +12,29 @@ import (
 
 func gatewayRows() []Setting {
 	return []Setting{
-		row("COUNTER_GATEWAY_ORIGINS", "*", gateway, "the origins whose pages may read counts from a browser, besides the gateway's own; requests may carry credentials, such as a balancer's cookie, but the gateway ignores them: counts are public",
+		row("COUNTER_GATEWAY_ORIGINS", "*", gateway, "the origins whose pages may read counts (CORS), besides the gateway's own",
 			origins(func(s *Settings) *[]string { return &s.Gateway.Origins })),
-		row("COUNTER_GATEWAY_ROOMS", "200", gateway, "the most videos that one client may watch at a time; a longer list is refused",
+		row("COUNTER_GATEWAY_ROOMS", "200", gateway, "the most videos that one client may watch at a time",
 			integer(func(s *Settings) *int { return &s.Gateway.MaxRooms }, 1, 10_000)),
-		row("COUNTER_GATEWAY_CLIENTS", "20000", gateway, "the most clients of one gateway; further clients are answered 503. A gateway admits fewer if its limit on open files is too low, and says so at its start. Connections that are neither WebSockets nor streams have a separate bound, which is twice this number: when that bound is reached, a new connection replaces an idle one, or is closed at once if none is idle",
+		row("COUNTER_GATEWAY_CLIENTS", "20000", gateway, "the most WebSockets and streams of one gateway, if its limit on open files allows; further ones get 503. It admits twice as many other connections, and then replaces idle ones",
 			integer(func(s *Settings) *int { return &s.Gateway.MaxClients }, 1, 1_000_000)),
-		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "how many clients may connect from one address; further clients are answered 429. Other connections are bounded as described for COUNTER_GATEWAY_CLIENTS. An IPv6 /64 network counts as one address. 0 sets no bound; gateways behind a plain TCP balancer need the value 0, since all their clients have the balancer's address",
+		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "the most clients from one address or IPv6 /64 network; further ones get 429. Behind a plain TCP balancer, set 0 for no bound",
 			integer(func(s *Settings) *int { return &s.Gateway.MaxPerAddress }, 0, 1_000_000)),
-		row("COUNTER_GATEWAY_MAX_PAYLOAD", "1000000", gateway, "the most bytes in one message of a client; a client that sends more is disconnected",
+		row("COUNTER_GATEWAY_MAX_PAYLOAD", "1000000", gateway, "the most bytes in a client's message; a longer one disconnects it",
 			byteSize(func(s *Settings) *int { return &s.Gateway.MaxPayload }, 1024, 16<<20)),
-		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history, which has the final counts of past windows and their sums by hour and day. When it is reached, the oldest of the shorter windows are dropped first, and days last. Unless you set it, a history in the gateway's folder never drops a day, and its shorter windows share a sixteenth of the disk. With 0, there is no history, and the one in the folder is deleted",
+		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history; the oldest short windows are dropped first, and days last. By default, a history in a folder keeps all days, and shorter windows share a sixteenth of the disk. 0 deletes the history, and keeps none",
 			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)).
 			follows("64 in memory; in a folder, as the disk allows", historyBound),
-		row("COUNTER_GATEWAY_DIR", "", gateway, "the folder for the history, and for all counts that are not changing at the moment. Each gateway needs a folder of its own. It has the only copy of the history that is older than Kafka's retention, so keep it or copy the history (see history.md). With off, everything stays in memory, which takes 350 MB for a million videos, and a restart loses that part of the history",
+		row("COUNTER_GATEWAY_DIR", "", gateway, "each gateway's own folder for counts. It has the only copy of the history beyond Kafka's retention (see history.md). With off, a million videos take 350 MB of memory, and a restart loses that history",
 			gatewayDir()).
 			follows("gateway in COUNTER_DATA_DIR", later),
-		row("COUNTER_GATEWAY_CACHE_MIB", "64", gateway, "the memory for counts that were recently read from the gateway's folder or written there",
+		row("COUNTER_GATEWAY_CACHE_MIB", "64", gateway, "the cache for counts in the gateway's folder",
 			mebibytes(func(s *Settings) *int { return &s.GatewayCacheMiB }, 8, 64<<10)),
-		row("COUNTER_GATEWAY_ADDRESS_HEADER", "", gateway, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. By default, the address of the connection is used",
+		row("COUNTER_GATEWAY_ADDRESS_HEADER", "", gateway, "a header, such as X-Forwarded-For, whose last entry is the client's address. Set it only if your proxy always does",
 			header(func(s *Settings) *string { return &s.Gateway.AddressHeader })),
-		row("COUNTER_GATEWAY_PEERS", "", gateway, "the addresses of all gateways behind one balancer, this one included, or one DNS name for all of them. A gateway uses these addresses to forward the requests of a polling client to the gateway that has the client's session. The setting is not needed if the balancer is sticky, or if clients use WebSocket only",
+		row("COUNTER_GATEWAY_PEERS", "", gateway, "all gateways behind one balancer, or one DNS name for them, so that a polling client's requests reach its session. A sticky balancer, or WebSocket alone, does not need it",
 			peers(func(s *Settings) *[]string { return &s.Gateway.Peers })),
-		row("COUNTER_PAGE_API", "", gateway, "the address to which the page sends likes; if the address names no host, the page uses the host from which it was loaded",
+		row("COUNTER_PAGE_API", "", gateway, "where the page and the button send likes; without a host, they use the gateway's",
 			pageAPI(func(s *Settings) *string { return &s.Gateway.APIURL })).
 			follows("the port of COUNTER_API_ADDR, with the first of COUNTER_API_STAGES", func(s *Settings) string {
 				_, port, _ := net.SplitHostPort(cmp.Or(s.APIAddr, ":"+apiPort))

@@ -20,12 +20,12 @@ func traceRows() []Setting {
 		row("OTEL_EXPORTER_OTLP_TRACES_HEADERS", "", servers, "headers that replace those of OTEL_EXPORTER_OTLP_HEADERS",
 			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
 			hidden(),
-		row("OTEL_RESOURCE_ATTRIBUTES", "", servers, "attributes that describe the process in traces; they may replace host.name and service.instance.id, which is the host's name and the process id, or a Lambda's log stream",
+		row("OTEL_RESOURCE_ATTRIBUTES", "", servers, "attributes of the process in traces; they may replace host.name and service.instance.id",
 			resourceAttributes(func(s *Settings) *map[string]string { return &s.Traces.Resource })),
 		row("OTEL_SERVICE_NAME", "", servers, "the name of the program in traces",
 			text(func(s *Settings) *string { return &s.Traces.Service }, 255)).
 			follows("service.name in OTEL_RESOURCE_ATTRIBUTES, or the name of the program's file, or of the function in AWS", later),
-		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", servers, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with a parentbased sampler, a client that sends a traceparent header decides whether its own likes are traced. All programs must use the same sampler",
+		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", servers, "which traces are recorded; with a parentbased sampler, a client's traceparent header decides. All programs must use the same one",
 			oneOf(func(s *Settings, v string) { s.Traces.Sampler = v },
 				"always_on", "always_off", "traceidratio", "parentbased_always_on", "parentbased_always_off",
 				"parentbased_traceidratio")),

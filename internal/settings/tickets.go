@@ -29,8 +29,7 @@ func ticketRows() []Setting {
 	const both = "api, gateway"
 	return []Setting{
 		row("COUNTER_TICKET_SECRET", "", both,
-			"the secret with which your site signs tickets. If it is set, a visitor can like and see only the videos "+
-				"for which your site has given a ticket (see backend.md); it is never logged",
+			"the secret with which your site signs tickets, which visitors then need (see backend.md); it is never logged",
 			secretIn(func(s *Settings) *string { return &s.TicketSecret })).
 			hidden(),
 		row("COUNTER_TICKET_SECOND_SECRET", "", both,

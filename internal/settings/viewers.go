@@ -36,17 +36,17 @@ func (s Settings) Pairs() pairs.Config {
 func viewerRows() []Setting {
 	return []Setting{
 		row("COUNTER_VIEWERS", "auto", servers,
-			"one like per viewer (see viewers.md); auto is on in standalone and with MODE=dev, and off elsewhere",
+			"one like per viewer (see backend.md); auto is on only in standalone and with MODE=dev",
 			viewersMode()),
 		row("COUNTER_VIEWERS_SECRET", "", "processor, gateway",
 			"what a gateway must show a processor to read viewers' likes; needed unless MODE=dev; it is never logged",
 			secretIn(func(s *Settings) *string { return &s.Viewers.Secret })).
 			hidden(),
 		row("COUNTER_VIEWER_LIKES_PER_HOUR", "0", processor,
-			"how many new likes one viewer can give in an hour of the clock; likes that come with a server key neither use it up nor are refused for it; 0 sets no limit",
+			"the most new likes of one viewer in an hour of the clock, apart from those with a server key; 0 sets no limit",
 			integer(func(s *Settings) *int { return &s.Viewers.PerHour }, 0, 1_000_000)),
 		row("VIEWER_INTENTS_TOPIC_NAME", pairs.DefaultIntents, servers,
-			"the topic of viewers' requests to like a video, or to like it no more",
+			"the topic of viewers' requests",
 			topic(func(s *Settings) *string { return &s.Viewers.Intents }, longestTopic)),
 		row("VIEWER_INTENTS_TOPIC_PARTITIONS", "", processor,
 			"the number of partitions of both topics of viewers; once they exist, use `counter resize` to raise it",

@@ -103,17 +103,17 @@ func clientFolder(t *testing.T, jar string) string {
 	return dir
 }
 
-// generatorCommand returns the first indented block below a heading of docs/reference/clients.md.
+// generatorCommand returns the first indented block below a heading of docs/reference/http.md.
 func generatorCommand(t *testing.T, heading string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/reference/clients.md")
+	page, err := os.ReadFile("../../docs/reference/http.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n## "+heading+"\n")
+	_, section, _ := strings.Cut(string(page), "\n### "+heading+"\n")
 	command := regexp.MustCompile(`(\n {4}.*)+`).FindString(section)
 	if !strings.Contains(command, "localhost:8000") {
-		t.Fatalf("docs/reference/clients.md has no command for localhost:8000 below %s", heading)
+		t.Fatalf("docs/reference/http.md has no command for localhost:8000 below %s", heading)
 	}
 	return command
 }

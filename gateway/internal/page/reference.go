@@ -108,11 +108,15 @@ const referenceHead = `<main><h1>Reference</h1>
 <code>docs/button.md</code> sets it up.</p>
 <p>Likes and counts have different servers. So generate one client from
 <a href="docs/openapi-api.json">the API's OpenAPI document</a>, and one from
-<a href="docs/openapi-gateway.json">the gateway's</a>.</p>
+<a href="docs/openapi-gateway.json">the gateway's</a>. These documents also have the members of each body, and all
+statuses. <a href="docs/events.json">The AsyncAPI document</a> has the members and headers of events and records.</p>
+<p>` + reference.Strictness + `</p>
 `
 
 const referenceWriting = `<h2 id="write">Send likes</h2>
-<p>Errors are <a href="https://www.rfc-editor.org/rfc/rfc9457">problem details</a>, whose text explains what to do.</p>
+<p>Errors are <a href="https://www.rfc-editor.org/rfc/rfc9457">problem details</a>, whose text explains what to do.
+For a load balancer's probes, the API answers <code>/healthz</code> and <code>/</code> with 200, even while Kafka is
+down.</p>
 `
 
 const referenceReading = `<h2 id="read">Read counts</h2>

@@ -11,6 +11,14 @@ import (
 	"encoding/json"
 )
 
+// Strictness states the rule that holds for all routes of both servers.
+const Strictness = "A route takes only the parameters and the body that it lists. It refuses all else with 400, and " +
+	"names what it takes. Every route also takes these, and ignores them: source, utm_…, fbclid, gclid, key, _, t, " +
+	"ts, cb, nocache, a bare number, format=json and window=all; a read also takes v. A parameter may repeat a " +
+	"variable of the path. Names, and keywords such as csv, may have any letter case. Two different values for one " +
+	"parameter are refused, and so are a header that overrides the method, and X-Idempotency-Key. " +
+	"Socket.IO, pages and scripts are outside this rule."
+
 //go:embed api.json
 var api []byte
 

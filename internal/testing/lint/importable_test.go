@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// goAPI lists the packages that docs/reference/go.md offers to other modules.
+// goAPI lists the packages that docs/reference/http.md#the-go-api offers to other modules.
 var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 
 // unpromised lists the other packages that other modules could import, besides the harnesses. Another of our programs

@@ -1,4 +1,4 @@
-// Likes the video $VIDEO in three ways with the clients of docs/reference/clients.md, and prints its counts.
+// Likes the video $VIDEO in three ways with the clients of docs/reference/http.md#generate-a-client, and prints its counts.
 import likes.api.model.GuestRequest;
 import likes.api.model.LikeManyRequest;
 import likes.api.model.LikeManyRequestLikesInner;

@@ -1,4 +1,4 @@
-// Likes the video $VIDEO in three ways with the clients of docs/reference/clients.md, and prints its counts.
+// Likes the video $VIDEO in three ways with the clients of docs/reference/http.md#generate-a-client, and prints its counts.
 import { DefaultApi as Api } from "./api";
 import { Configuration, DefaultApi as Gateway } from "./gateway";
 
