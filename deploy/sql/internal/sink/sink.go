@@ -9,7 +9,10 @@
 // lost its newest records, the times in likes_offset_times tell which windows are new.
 //
 // Only one copy writes likes_totals and viewer_likes, whose offsets are in likes_progress. Each reading of their whole
-// topics has a number, and the column pass has that of the last reading that saw the row.
+// topics has a number, and the column pass has that of the last reading that saw the row. Once a reading has caught
+// up and has lasted a minute, the rows that it has not seen are deleted. A reading also begins when the program is
+// behind by half of the topic's delete.retention.ms, because it could then miss a tombstone. Without DescribeConfigs on
+// the topic, it takes that setting to be a day.
 //
 // Those two tables may be the last copy of likes that Kafka has lost. So likes_progress also has the id of a topic that
 // lasts as long as the fleet's likes do, and the program writes nothing while that id differs.
