@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Generates clients with the commands of docs/reference/http.md#generate-a-client, and runs them against the embedded broker. It needs
+# Generates clients with the commands of docs/reference/http.md, and runs them against the embedded broker. It needs
 # a JDK, Maven, Node.js and Python. The first time, it fetches the generators and TypeScript into dist/.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

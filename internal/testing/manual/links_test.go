@@ -70,6 +70,8 @@ func brokenLinks(t *testing.T, files fs.FS) (broken []string) {
 			return err
 		case entry.IsDir() && slices.Contains(unwritten, entry.Name()):
 			return fs.SkipDir
+		case name == "standalone/testdata/replay/answers.txt": // it records a release, with that release's pages
+			return nil
 		case !entry.Type().IsRegular() || name == "internal/testing/manual/links_test.go":
 			return nil
 		}
