@@ -76,7 +76,7 @@ type likedVideo struct {
 // reachedLimit says why a viewer's new likes are dropped.
 type reachedLimit struct {
 	Kind  string            `json:"kind"` // "hourly" or "total"
-	Likes int               `json:"likes"`
+	Likes int64             `json:"likes"`
 	Until *response.Instant `json:"until,omitempty"`
 }
 
@@ -85,9 +85,9 @@ func limitOfRead(a pairs.Answer) *reachedLimit {
 	case l == nil:
 		return nil
 	case l.Until == 0:
-		return &reachedLimit{"total", l.Likes, nil}
+		return &reachedLimit{"total", int64(l.Likes), nil}
 	default:
-		return &reachedLimit{"hourly", l.Likes, new(response.Instant(time.UnixMilli(l.Until)))}
+		return &reachedLimit{"hourly", int64(l.Likes), new(response.Instant(time.UnixMilli(l.Until)))}
 	}
 }
 
