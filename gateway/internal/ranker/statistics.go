@@ -1,8 +1,12 @@
 package ranker
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
@@ -20,17 +24,24 @@ type Statistics struct {
 func StatisticsOf(
 	ctx context.Context, d Data, list history.Section, c history.Chart, now time.Time,
 ) (Statistics, error) {
+	// In a large catalog, each video's total and its history lie in a block of their own, so both take about as long.
+	ids := slices.Collect(list.IDs())
+	totals := make([]int64, len(ids))
+	var reading errgroup.Group
+	reading.Go(func() (err error) {
+		for i := 0; i < len(ids) && err == nil; i++ {
+			totals[i], err = d.Counts().NextTotal(ids[i])
+		}
+		return err
+	})
 	chart, videos, err := d.History().ListChart(ctx, list, c, now)
-	if err != nil {
+	if err := cmp.Or(err, reading.Wait()); err != nil {
 		return Statistics{}, err
 	}
 	s := Statistics{Chart: chart, Sum: history.Sum{From: chart.From, To: chart.To, CompleteSince: chart.CompleteSince}}
 	var best counts.Top
-	for id := range list.IDs() {
-		total, err := d.Counts().NextTotal(id)
-		if err != nil {
-			return Statistics{}, err
-		}
+	for i, id := range ids {
+		total := totals[i]
 		s.Total += total
 		if len(videos) == 0 || videos[0].Video != id {
 			continue
