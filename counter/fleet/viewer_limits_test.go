@@ -38,6 +38,7 @@ func TestErasureInStepsIsAwaitedAndOutlastsAResize(t *testing.T) {
 			s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, 2), Key: []byte(viewer), Value: []byte{byte(pairs.Erase)}})
 			s.forget(viewer)
 		}
+		s.click(pairs.Like, "new", 6, 2) // these stay, although the viewers' new partitions never get their requests
 		time.Sleep(time.Second)
 		if r := s.auditPairs(); r.Findings > 0 {
 			s.Errorf("between two steps, the audit finds %+v", r)

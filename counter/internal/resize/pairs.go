@@ -118,6 +118,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 		m.state, m.touched[p] = append(m.state, &first), true
 	}
 	m.shareWork()
+	m.moveErasures()
 	meter := books.NewMeter(ranges, progress)
 	for _, r := range ranges {
 		if err := m.moveFrom(ctx, r, meter); err != nil {
@@ -208,6 +209,22 @@ func (m *mover) shareWork() {
 	}
 	for _, pos := range m.state {
 		pos.Imports, pos.Closed = imports, closed
+	}
+}
+
+// moveErasures gives each unfinished erasure to its viewer's new partition. Without it, that partition would also take
+// back the likes that the viewer has given since the erasure began.
+func (m *mover) moveErasures() {
+	for from, pos := range m.state {
+		pos.Erasing = slices.DeleteFunc(pos.Erasing, func(e pairs.Erasure) bool {
+			to := pairs.Owner(e.Viewer, len(m.state))
+			if int(to) == from {
+				return false
+			}
+			m.state[to].Erasing = append(m.state[to].Erasing, e)
+			m.touched[from], m.touched[to] = true, true
+			return true
+		})
 	}
 }
 

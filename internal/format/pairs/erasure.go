@@ -14,8 +14,8 @@ const MaxErasing = 1000
 // The transaction of each step but the last writes another Erase to the end of the partition's intents, so other
 // viewers' requests have their turn between the steps. One that comes within [ErasurePause] is only written again.
 //
-// That record looks like the first one, forwarded. So a processor whose position lacks the Erasure, as after a resize
-// or in release 0.16.0, still finishes the work, and spares the likes that were sent later.
+// That record looks like the first one, forwarded. So a processor whose position lacks the Erasure, as in release
+// 0.16.0, still finishes the work, and spares the likes that were sent later.
 type Erasure struct {
 	Viewer  string `json:"viewer"`
 	Sent    int64  `json:"sent"`    // the [Intent.Sent] of its further steps

@@ -87,7 +87,7 @@ func (l *Ledger) erase(tally int32, e *Entry) error {
 	if !l.silent {
 		l.askForStep(erasure)
 	}
-	if len(l.pos.Erasing) == pairs.MaxErasing {
+	if len(l.pos.Erasing) >= pairs.MaxErasing {
 		return nil // the next step begins anew, as a forwarded erasure
 	}
 	l.pos.Erasing = append(l.pos.Erasing, erasure)

@@ -80,7 +80,7 @@ func TestStepsLeaveNoRow(t *testing.T) {
 	s.want()
 }
 
-// Release 0.16.0 drops the erasure from the position, and so does a resize.
+// Release 0.16.0 drops the erasure from the position.
 func TestStepGoesOnWithoutItsPosition(t *testing.T) {
 	s := newStepping(t)
 	s.like("ann", "a", "b", "c", "d", "e", "f", "g", "h")

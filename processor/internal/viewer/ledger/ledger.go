@@ -130,9 +130,7 @@ func New(cfg Config, pos pairs.Position, rows Rows) *Ledger {
 		l.closed[c.Video] = true
 	}
 	l.cfg.Step, l.cfg.Pause = cmp.Or(cfg.Step, pairs.ErasureStep), cmp.Or(cfg.Pause, pairs.ErasurePause)
-	// After a resize, an erasure follows its viewer as a forwarded intent.
-	moved := func(e pairs.Erasure) bool { return !l.owns(e.Viewer) }
-	l.pos.Erasing = slices.DeleteFunc(slices.Clone(pos.Erasing), moved)
+	l.pos.Erasing = slices.Clone(pos.Erasing)
 	l.beginPurge()
 	return l
 }
