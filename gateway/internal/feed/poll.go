@@ -42,7 +42,7 @@ func (s *session) poll(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if s.cursor.phase != live || fetches.Err() != nil || s.Counts().Unsaved() >= mostMeanwhile {
+		if s.cursor.phase != live || fetches.Err() != nil || s.saver.outrun() {
 			s.saver.await()
 		}
 		s.saver.endIfDone()

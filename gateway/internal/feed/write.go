@@ -15,12 +15,13 @@ import (
 // history must not change.
 type write struct {
 	began time.Time
+	left  int         // the changed videos that it does not write
 	done  chan error  // gets the result
 	end   func(error) // takes the result, in the feed's goroutine
 }
 
 func (s *saver) begin(work func() error, end func(error)) {
-	w := &write{began: time.Now(), done: make(chan error, 1), end: end}
+	w := &write{began: time.Now(), left: s.intake.counts.Unsaved(), done: make(chan error, 1), end: end}
 	s.writing = w
 	go func() { w.done <- work() }()
 }
@@ -31,6 +32,11 @@ func (s *saver) await() {
 		s.writing = nil
 		w.end(<-w.done)
 	}
+}
+
+// outrun reports whether so many videos have changed during a write that the feed must wait for it.
+func (s *saver) outrun() bool {
+	return s.writing != nil && s.intake.counts.Unsaved()-s.writing.left >= mostMeanwhile
 }
 
 // stalledAfter is how long a write may take before the disk counts as failing.

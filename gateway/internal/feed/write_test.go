@@ -2,16 +2,20 @@ package feed_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/kv/kvtest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -121,6 +125,28 @@ func TestRunningCountsFlowDuringAWrite(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A write that is not a save of the counts leaves many of them unsaved. Running counts flow during it all the same.
+func TestRunningCountsFlowBesideUnsavedOnes(t *testing.T) {
+	race.SkipSlow(t)
+	duringWrite(t, func(w *world, f *feed.Feed, disk *stallingDisk, _ func()) {
+		disk.result <- nil
+		time.Sleep(100 * time.Millisecond)
+		var records []*kgo.Record
+		for i := range 2 * kv.MaxUnsaved {
+			records = append(records, w.liveRecord(likes.VideoID(fmt.Sprint(i)), 1, 1))
+		}
+		if err := w.client.ProduceSync(w.Context(), records...).FirstErr(); err != nil {
+			w.Fatal(err)
+		}
+		disk.stallsNext.Store(true)
+		time.Sleep(15 * time.Second)
+		if !disk.stalled.Load() {
+			w.Fatal("no probe has begun")
+		}
+		w.staysLive(f, 3*time.Second)
+	})
 }
 
 // Since running counts go on, a write that never ends must show in another way.
