@@ -37,6 +37,7 @@ func (s *session) poll(ctx context.Context) error {
 	for {
 		if s.saver.writing == nil {
 			s.backfill.fetch(ctx, s.cursor.phase == live && !s.saver.blocksHistory())
+			s.saver.beginIfDue() // last, so that all else has had a turn even if one write follows another
 		}
 		fetches := s.pollOnce(ctx)
 		if ctx.Err() != nil {
@@ -65,7 +66,7 @@ func (s *session) poll(ctx context.Context) error {
 	}
 }
 
-// betweenWrites does what may change the history or the disk, and then perhaps begins the next write.
+// betweenWrites does what may change the history or the disk.
 func (s *session) betweenWrites() error {
 	if err := s.takeNews(); err != nil {
 		return err
@@ -74,11 +75,7 @@ func (s *session) betweenWrites() error {
 		return err
 	}
 	s.givePastATurn()
-	if err := s.updateProgress(); err != nil {
-		return err
-	}
-	s.saver.beginIfDue()
-	return nil
+	return s.updateProgress()
 }
 
 // pollOnce waits for records, but only until other work may be due.

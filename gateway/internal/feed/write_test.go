@@ -149,6 +149,29 @@ func TestRunningCountsFlowBesideUnsavedOnes(t *testing.T) {
 	})
 }
 
+// sluggishDisk is a store whose writes take longer than the pause between two saves.
+type sluggishDisk struct{ kv.Store }
+
+func (d sluggishDisk) Write(rows []kv.Row) error {
+	time.Sleep(1500 * time.Millisecond)
+	return d.Store.Write(rows)
+}
+
+// The history gets its older counts even if one write follows another.
+func TestOlderCountsAreReadBetweenWrites(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.history, w.store = 1<<20, sluggishDisk{kvtest.New()}
+		w.create()
+		w.publishHours(1)
+		f, stop := w.feed()
+		defer stop()
+		time.Sleep(30 * time.Second)
+		if got := historyOf(f, 0, "cat", w.start.Add(-2*time.Hour), time.Now()).Counts; len(got) != 60 {
+			t.Errorf("the history has %d counts, want 60", len(got))
+		}
+	})
+}
+
 // Since running counts go on, a write that never ends must show in another way.
 func TestStalledWriteIsReported(t *testing.T) {
 	duringWrite(t, func(w *world, f *feed.Feed, disk *stallingDisk, _ func()) {
