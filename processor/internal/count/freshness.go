@@ -11,6 +11,7 @@ import (
 // freshness is what a task knows about the age of its running counts, for its health and for gateways.
 type freshness struct {
 	taken         int64 // running counts of all batches before this offset are committed, or under way
+	owed          bool  // a part has left running counts to a resend, which has not ended
 	unsent        unsent
 	runningSentAt time.Time        // when running counts were last sent, or when none were waiting to be sent
 	caughtUpAt    health.EndOffset // the end offset that folding has to reach before caughtUpTo advances
@@ -70,8 +71,9 @@ func (c *countRun) noteRunningSent() {
 // noteTaken is called whenever the task has had the chance to begin a transaction. It notes which batches the running
 // counts include, at the latest when that transaction has committed.
 func (c *countRun) noteTaken() {
+	c.fresh.owed = c.counter.Partial() || c.fresh.owed && c.resending()
 	switch {
-	case c.in.inParts || c.counter.Partial() || c.counter.Full() || c.in.replaying():
+	case c.in.inParts || c.fresh.owed || c.counter.Full() || c.in.replaying():
 		c.fresh.unsent = nil // these counts do not wait for the budget
 	case c.counter.HasRunning():
 		c.fresh.taken = max(c.fresh.taken, c.counter.Taken())

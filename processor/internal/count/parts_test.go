@@ -8,8 +8,12 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/schema"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
@@ -73,6 +77,57 @@ func TestMoreVideosThanMemory(t *testing.T) {
 				health, c["likes_parts_total"], c["likes_running_counts_total"], videos)
 		}
 		stop()
+	})
+}
+
+// A backlog of many panes is published in parts that have no running counts. The offsets call its sums sent only once a
+// resend has made up for those, since gateways would call old totals fresh.
+func TestPanesInPartsAreSentAfterTheResend(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		const panes, videos = 40, 30
+		cfg, kafka := pipelinetest.New(t)
+		cfg.Memory.Videos, cfg.LiveBudget = 3*15_000, 20
+		stop := pipelinetest.Start(t, cfg)
+		time.Sleep(10 * time.Second)
+		stop()
+		cl := kafka.Client()
+		for pane := range panes {
+			for i := range videos {
+				cl.Produce(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: fmt.Append(nil, pane, i)}, nil)
+			}
+			time.Sleep(cfg.Pane)
+		}
+		cfg.Metrics = prometheus.NewRegistry()
+		defer pipelinetest.Start(t, cfg)()
+		time.Sleep(3 * time.Second)
+		admin := kadm.NewClient(cl)
+		ends, err := admin.ListEndOffsets(t.Context(), cfg.Topics.Repartition)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for all, began := false, time.Now(); !all; time.Sleep(time.Second) {
+			offsets, err := offsetmeta.Fetch(t.Context(), admin, schema.CountGroup(cfg.Group))
+			if err != nil || time.Since(began) > 5*time.Minute {
+				t.Fatalf("the sums are not sent, error %v", err)
+			}
+			all = true
+			ends.Each(func(end kadm.ListedOffset) {
+				sent := offsets[end.Topic][end.Partition].Sent
+				all = all && sent != nil && *sent >= end.Offset
+			})
+		}
+		seen := make(map[string]bool)
+		live := pipelinetest.Reader(kafka, cfg.Topics.Live)
+		sentAt := time.Now()
+		kafkatest.Poll(t, live, time.Second, func(r *kgo.Record) {
+			if !r.Timestamp.After(sentAt) {
+				seen[string(r.Key)] = true
+			}
+		})
+		if parts := pipelinetest.Metrics(t, cfg)["likes_parts_total"]; len(seen) != panes*videos || parts == 0 {
+			t.Errorf("%d videos have running counts after %v parts, want %d, and some parts", len(seen), parts, panes*videos)
+		}
 	})
 }
 
