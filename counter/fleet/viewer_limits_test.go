@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/erase"
+	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/testing/race"
@@ -55,6 +56,25 @@ func TestErasureInStepsIsAwaitedAndOutlastsAResize(t *testing.T) {
 		s.click(pairs.Like, "v19", 6, 3)
 		defer s.start()()
 		s.Must(s.topics().Drain(s.Context()))
+		s.check()
+	})
+}
+
+func TestImportKeepsALikeFromBetweenTheStepsOfAnErasure(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		s.Cfg.Viewers.ErasureStep, s.Cfg.Viewers.ErasurePause = 1, 2*time.Second
+		defer s.start()()
+		s.click(pairs.Like, "cat", 1, 2)
+		s.click(pairs.Like, "dog", 1, 2)
+		s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner("u0", 2), Key: []byte("u0"), Value: []byte{byte(pairs.Erase)}})
+		s.forget("u0")
+		time.Sleep(time.Second)
+		like := pairs.Row{Viewer: "u0", Video: "owl", At: time.Now().UnixMilli()}
+		s.Must(s.topics().Drain(s.Context()))
+		file := func(see func(pairs.Row) error) error { return see(like) }
+		_, err := imports.Pairs(s.Context(), s.fleet.Cluster(), false, file, func(int64) {})
+		s.Must(err)
+		s.pairs[[2]string{like.Viewer, like.Video}] = true
 		s.check()
 	})
 }

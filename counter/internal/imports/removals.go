@@ -52,7 +52,7 @@ func (r *removals) read(ctx context.Context, see func(pairs.Intent, int64) error
 		if in.Op == pairs.Like || r.undo && viewers.HasHeader(rec, pairs.OperatorHeader) {
 			return nil
 		}
-		return see(in, rec.Timestamp.UnixMilli())
+		return see(in, viewers.SentAt(rec))
 	})
 }
 

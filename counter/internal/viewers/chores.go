@@ -3,6 +3,7 @@ package viewers
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -13,6 +14,17 @@ import (
 // HasHeader reports whether a record has a header.
 func HasHeader(rec *kgo.Record, key string) bool {
 	return slices.ContainsFunc(rec.Headers, func(h kgo.RecordHeader) bool { return h.Key == key })
+}
+
+// SentAt returns when an intent was first sent, in Unix milliseconds. A forwarded one, and each step of an erasure,
+// is written later.
+func SentAt(rec *kgo.Record) int64 {
+	for _, h := range rec.Headers {
+		if ms, err := strconv.ParseInt(string(h.Value), 10, 64); h.Key == pairs.SentHeader && err == nil {
+			return ms
+		}
+	}
+	return rec.Timestamp.UnixMilli()
 }
 
 // Ready waits until VIEWER has handled all intents so far. It returns an error if the topics cannot take more.
