@@ -33,7 +33,7 @@ func timeRows() []Setting {
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_ERASER_INTERVAL", "3m", "eraser", "how long the eraser rests after a round that was not full; each round makes counts pause briefly",
 			duration(func(s *Settings) *time.Duration { return &s.EraserInterval }, time.Second, 24*time.Hour)),
-		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
+		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the event time of an idle ingestion partition stays behind the clock; its watermark is COUNTER_GRACE further behind",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
 		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions; a like after a quiet interval is committed at once. It is at least a second in a backlog, and with default intervals, it doubles while the brokers are overloaded. Gateways need the same value, to tell whether counts are stale",
 			duration(func(s *Settings) *time.Duration { return &s.CommitInterval }, 10*time.Millisecond,
