@@ -122,6 +122,11 @@ func TestFollowingAMessageGivesTheTrueLikes(t *testing.T) {
 		{"import", "viewer,video,time|ann,cat,D1", "--pairs", "ann>cat@03-01"},
 		{"import", "user_id,video_id|7,cat", "--pairs", "7>cat"},
 		{"import", "user,video,likes|ann,cat,1|bob,cat,1", "--pairs", "ann>cat bob>cat"},
+		{"import", "user_id,video_id,likes|ann,cat,1|bob,cat,1", "--duplicates sum;--pairs", "ann>cat bob>cat"},
+		{"import", "user_id,video_id,likes|ann,cat,5|bob,cat,2", "--duplicates sum;--accept", "cat=7"},
+		{"import", "user_id,video,date,likes|ann,cat,D1,5|ann,cat,D2,2|bob,dog,D1,1", "--duplicates sum", "cat=7 dog=1"},
+		{log, "voter_id,video_id|ann,cat|bob,cat", "--pairs;--viewer-column=voter_id", "ann>cat bob>cat"},
+		{log, "liker_id,video_id|ann,cat|bob,dog", "--pairs;--viewer-column=liker_id", "ann>cat bob>dog"},
 		{"import", "video,time|cat,D1|cat,D2", "--total-column none", "cat=2"},
 		{"import", "video|cat|cat", "--total-column none", "cat=2"},
 		{"import", "video,n|cat,7|cat,8", "--total-column none", "cat=2"},
@@ -241,6 +246,10 @@ func TestAnAnswerSettlesOnlyItsQuestion(t *testing.T) {
 // An unread column stops a table if it may mark rows that are no likes of videos, and not for a video's state.
 func TestWhichUnreadColumnsStop(t *testing.T) {
 	const summed = "import --duplicates sum"
+	var many strings.Builder // more videos than are followed
+	for i := range 1100 {
+		fmt.Fprintf(&many, "|v%d,1,10,D1", i)
+	}
 	for _, tc := range []struct{ command, table, column string }{
 		{"import", "video_id,reaction,count|cat,like,10|cat,dislike,4", "reaction"},
 		{summed, "video_id,reaction,count|cat,like,10|cat,dislike,4", "reaction"},
@@ -254,7 +263,37 @@ func TestWhichUnreadColumnsStop(t *testing.T) {
 		{"backfill", "video,date,reaction,count|cat,D1,like,9|cat,D2,dislike,4", "reaction"},
 		{"import --pairs", "user,video,archived_at|ann,cat,|bob,cat,D1", "archived_at"},
 		{"import --pairs", `{"user":1,"video":2}|{"user":1,"video":3,"hiddenAt":"D1"}`, "hiddenAt"},
+		{"import", "video_id,value,count,updated_at|a,1,10,D1|a,-1,4,D2", "value"},
+		{summed, "video_id,value,count,updated_at|a,1,10,D1|b,1,2,D1|a,-1,4,D2", "value"},
+		{summed, "video_id,value,count,updated_at" + many.String() + "|a,1,10,D1|a,0,4,D2", "value"},
+		{summed, "video,status,count,updated_at|a,active,10,D1|a,deleted,4,D2", "status"},
+		{summed, `{"video":1,"count":9,"day":"D1"}|{"video":1,"count":4,"day":"D2","deletedAt":"D2"}`, "deletedAt"},
+		{"import --duplicates max", "video_id,value,count|a,1,3|a,-1,4", "value"},
+		{summed, "video,is_deleted,count,updated_at|a,0,10,D1|a,1,4,D2", "is_deleted"},
+		{"import --duplicates last", "video_id,value,count|a,1,3|a,-1,4", "value"},
+		{"import --duplicates max", "id,type,count|7,video,3|7,photo,4", "type"},
+		{"backfill", "video,date,value,count|a,D1,1,10|a,D2,-1,4", "value"},
+		{"import", "id,likeable_type,count|12,Comment,4", "likeable_type"},
+		{"import", "id,type,count|7,video,9|12,comment,4", "type"},
+		{"import", `id,target,count|7,App\Video,9|12,App\Comment,4`, "target"},
+		{"import --pairs", "user,video,archived_on|ann,cat,|bob,cat,D1", "archived_on"},
+		{"import --pairs", "user,video,date_archived|ann,cat,|bob,cat,D1", "date_archived"},
+		{"import --pairs", "user,video,archived_at|ann,cat,0000-00-00 00:00:00|bob,cat,D1", "archived_at"},
+		{"import --pairs", "user,video,archived_on|ann,cat,0|bob,cat,1709251200", "archived_on"},
 
+		{"import", "video,title,category,likes|a,Down,Comment,9|b,Up,Music,4", ""},
+		{"import", "video,title,likes|a,Comment,9", ""},
+		{summed, "video,date,likes,Dislikes added,comments_deleted|a,D1,9,1,2|a,D2,4,0,0", ""},
+		{"import --pairs", "user,video,date_added|ann,cat,0000-00-00|bob,cat,D1", ""},
+		{"import --video-column video_uid --duplicates last", `{"video_uid":"a","total":1,"windows":{"1m":{"count":1}},` +
+			`"as_of":"D1"}|{"video_uid":"a","total":2,"windows":{"1m":{"count":2}},"as_of":"D2"}`, ""},
+		{"import", "id,type,count|1,video,9|2,short,4|3,live,1", ""},
+		{"import", "id,media_type,like_count|1,VIDEO,9|2,IMAGE,4", ""},
+		{"import", "video,allow_reactions,likes|a,true,9|b,false,4", ""},
+		{summed, "video,date,status,seconds,likes|a,D1,live,-1,9|a,D2,live,-1,4|b,D1,draft,60,1", ""},
+		{summed, "video,date,subscribers,likes|a,D1,-1,9|a,D2,5,4|b,D1,0,1|b,D2,2,1", ""},
+		{"import --duplicates last", "video,date,status,deleted_at,total|a,D1,live,,4|a,D2,deleted,D2,9", ""},
+		{"import --pairs", "user,video,archived_at,shared_on,updated_on|ann,cat,0000-00-00,,|bob,cat,0000-00-00,tv,D1", ""},
 		{"import", "id,title,type,status,is_public,deleted_at,likes|1,A,short,draft,f,,9|2,B,long,live,t,D1,4", ""},
 		{"import", "video,likes,dislikes,rating,seconds|cat,9,1,4.5,-1|dog,4,0,3,60", ""},
 		{summed, "video,date,likes,Likes removed,shares|cat,D1,9,2,0|cat,D2,4,0,1", ""},

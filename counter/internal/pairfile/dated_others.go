@@ -11,8 +11,7 @@ import (
 // This file watches the columns that are not read. Their cells show whether one of them may be the real column of
 // counts or of times.
 
-// watched bounds the work and the memory for each column: it is how many cells are sampled, and how many videos are
-// followed through the whole table.
+// watched is how many cells of each column are sampled.
 const watched = 1000
 
 var (
@@ -48,8 +47,7 @@ type otherColumn struct {
 
 	// A table that was joined with the table of videos has columns that describe the video and not the row: each row
 	// of a video carries the same total, or the same date of its creation.
-	firstCells map[string]string // by video
-	varies     bool              // some video has two different cells
+	varies bool // some video has two different cells
 }
 
 // period counts the cells that begin a day, or those that begin an hour.
@@ -67,15 +65,16 @@ func (p *period) see(hasRow bool) {
 
 // watchOthers notes the unread cells of a row, whose time 'at' was read from timeCell.
 func (c *datedChecker) watchOthers(video []byte, at int64, timeCell table.Cell) {
-	c.in.EachIgnored(func(i int, name string, cell table.Cell) {
+	c.in.Follow(video)
+	c.in.EachIgnored(func(i int, name string, cell table.Cell, splits bool) {
 		if i == len(c.others) {
-			c.others = append(c.others, otherColumn{Name: name, firstCells: map[string]string{}})
+			c.others = append(c.others, otherColumn{Name: name})
 		}
 		o := &c.others[i]
+		o.varies = splits
 		if cell.Null() {
 			return
 		}
-		o.follow(video, cell)
 		if o.cells < watched {
 			o.cells++
 			if !o.seeTime(cell, c.clock, at, timeCell) {
@@ -87,21 +86,6 @@ func (c *datedChecker) watchOthers(video []byte, at int64, timeCell table.Cell) 
 			o.sum = min(o.sum+max(n.Value, 0), table.MaxNumber)
 		}
 	})
-}
-
-// follow notes whether a cell differs from the first one of its video.
-func (o *otherColumn) follow(video []byte, cell table.Cell) {
-	if o.varies {
-		return
-	}
-	text := cell.ID().Text
-	text = text[:min(len(text), 64)] // longer than any number or time
-	first, seen := o.firstCells[string(video)]
-	if seen {
-		o.varies = first != string(text)
-	} else if len(o.firstCells) < watched {
-		o.firstCells[string(video)] = string(text)
-	}
 }
 
 // seeTime compares a cell with the time of its row. It reports whether the cell has a time.

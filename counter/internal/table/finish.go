@@ -3,6 +3,7 @@ package table
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -57,6 +58,21 @@ func (r *Reader) DoubtUnread(code doubt.Code, names [][]string, remedy string) {
 		if c.filled > 0 && slices.Contains(slices.Concat(names...), normal(c.name)) {
 			r.Doubt(code, c.name, "the column %.40q is not read. %s", c.name,
 				strings.ReplaceAll(remedy, "NAME", terminal.Argument(c.name)))
+		}
+	}
+}
+
+// likerName matches a column that is named after who has liked or voted, such as voter_id.
+var likerName = regexp.MustCompile(`(lik|vot|favou?rit|react)(er|or|edby)(id|uuid|name)?$`)
+
+// DoubtViewers doubts each unread column that names viewers, whose likes the option would make anonymous. Beside
+// totals, a user that is the same in all rows of a video is its owner.
+func (r *Reader) DoubtViewers(rows Rows, option string) {
+	for _, c := range r.ignored {
+		named := Head{Name: c.name}.Is(slices.Concat(ViewerNames...)...) || likerName.MatchString(normal(c.name))
+		if named && c.filled > 0 && (rows == Likes || c.splits) {
+			r.Doubt(doubt.UnreadViewers, c.name, "the column %.40q is not read. If it says who gave the like, "+
+				"pass --pairs instead of %s, or these viewers can like again", c.name, option)
 		}
 	}
 }

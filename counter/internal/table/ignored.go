@@ -1,7 +1,9 @@
 package table
 
 import (
+	"bytes"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +14,7 @@ import (
 const (
 	mostColumns = 2000 // that are watched or listed; PostgreSQL allows 1,600
 	keptValues  = 4    // of each
+	followed    = 1000 // videos whose first rows are kept
 )
 
 // HistoryColumn is the fourth column of a file that counter unlike has saved. It has "yes" for a pair whose removal has
@@ -23,6 +26,9 @@ type ignored struct {
 	name   string
 	values []Cell // the first different ones that are not null
 	filled int64  // the cells that are not null
+	event  bool   // it is named like the time of something that may have happened to only some rows
+	unset  int64  // the filled cells of an event that say "never", such as 0000-00-00
+	splits bool   // it differs between the rows of one video, so it describes the row and not the video
 	cell   Cell   // that of the current row
 	truths truths
 }
@@ -35,6 +41,7 @@ func (r *Reader) ignore(name []byte, value Cell) {
 			return
 		}
 		column = &ignored{name: string(name)}
+		column.event = eventName.Match(name) && !routineName.MatchString(normal(column.name))
 		index := r.header != nil && column.name == "1" // pandas numbers the rows in a first column without a name
 		column.truths.other = index || Head{Name: column.name}.IsKey() || column.name == HistoryColumn
 		r.byName[column.name], r.ignored = column, append(r.ignored, column)
@@ -45,6 +52,9 @@ func (r *Reader) ignore(name []byte, value Cell) {
 		return
 	}
 	column.filled++
+	if column.event && isFalse(value) {
+		column.unset++
+	}
 	if len(column.values) == keptValues {
 		return
 	}
@@ -55,11 +65,40 @@ func (r *Reader) ignore(name []byte, value Cell) {
 	}
 }
 
-// EachIgnored calls see with the current row's cell of each column that is not read. A column keeps its index.
-func (r *Reader) EachIgnored(see func(index int, name string, cell Cell)) {
+// Follow compares the unread cells of the current row with those of its video's first row. Beyond the first videos, it
+// compares only rows that are adjacent.
+func (r *Reader) Follow(video []byte) {
+	if r.ignored == nil && r.members == nil { // only JSON Lines can bring further columns
+		return
+	}
+	first, seen := r.firstRows[string(video)]
 	for i, c := range r.ignored {
-		see(i, c.name, unwrap(c.cell))
-		c.cell = Cell{} // the next row may lack it
+		var hash uint32 // 0 for null
+		if !c.cell.Null() {
+			hash = crc32.ChecksumIEEE(trim(c.cell.Text))
+		}
+		if i == len(first) {
+			first = append(first, 0)
+		}
+		if !seen {
+			first[i] = hash
+		}
+		c.splits = c.splits || first[i] != hash
+	}
+	if !seen {
+		if len(r.firstRows) == followed {
+			delete(r.firstRows, r.newest)
+		}
+		r.newest = string(video)
+		r.firstRows[r.newest] = first
+	}
+}
+
+// EachIgnored calls see with the current row's cell of each column that is not read, and with whether [Reader.Follow]
+// has seen the column differ. A column keeps its index.
+func (r *Reader) EachIgnored(see func(index int, name string, cell Cell, splits bool)) {
+	for i, c := range r.ignored {
+		see(i, c.name, unwrap(c.cell), c.splits)
 	}
 }
 
@@ -72,17 +111,20 @@ var (
 	kindName = regexp.MustCompile(`^(is)?(` + likeWords + `|enabled|positive)$|` +
 		`^(like|vote|reaction|rating)?(flag|value|weight)$|` +
 		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
-	// eventName matches the time of something that may have happened to only some rows, such as archived_at. That is
-	// as good as a removal, unless routineName matches too.
-	eventName   = regexp.MustCompile(`[_ ](?i:at)$|[a-z]At$`)
-	routineName = regexp.MustCompile(`^liked|creat|insert|updat|modif|edit|publi|post|upload|releas`)
+	// eventName matches names such as archived_at, hiddenOn and date_archived. Such a time in only some rows is as good
+	// as a removal, unless routineName matches too. Only the names of atName need no readable time to show it.
+	atName      = regexp.MustCompile(`[_ ](?i:at)$|[a-z]At$`)
+	eventName   = regexp.MustCompile(atName.String() + `|[_ ](?i:on)$|[a-z]On$|ed([^a-z]|$)`)
+	routineName = regexp.MustCompile(`^liked|added|creat|insert|updat|modif|edit|publi|post|upload|releas`)
 	// countedName matches a column that says what a total counts, and not in which state its video is.
 	countedName = regexp.MustCompile(`^(is)?(liked?|up|upvoted?|positive)$|^(vote|direction|action|event|verb)$|` +
-		`reaction|emoji|able(type|class)$|contenttypeid$`)
+		`(reaction|emoji)(type|kind|id|name|code)?$|able(type|class)$|contenttypeid$`)
 	// countsName matches a column such as "Dislikes", which counts something beside a video's total.
-	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
+	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$|likes(added|removed)$`)
 	negativeValue = regexp.MustCompile(`^(?i)(-1|deleted|removed)$`)
 	otherValue    = regexp.MustCompile(`^(?i)((dis|un)liked?|(thumbs?_?)?down(voted?)?|(\S*[\\:.])?(comments?|reply))$`)
+	// videoClass matches how a table of likes of several things names the class of videos.
+	videoClass = regexp.MustCompile(`^(\S*[\\:.])?Video$`)
 
 	// likeAction and otherAction match what a log of activities calls its rows, as in like-of or LikeAction.
 	likeAction  = action(`liked?|upvoted?|favou?rited?`)
@@ -94,6 +136,8 @@ var (
 	likeValue = regexp.MustCompile(`^(` + trueWords + `|` + likeWords + `|video)$`)
 	voidValue = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
 )
+
+func isFalse(c Cell) bool { return falseValue.Match(bytes.ToLower(trim(unwrap(c).Text))) }
 
 func action(verbs string) *regexp.Regexp {
 	return regexp.MustCompile(`^(?i)(\S*[.:#_])?(` + verbs + `)([-_ ]?(of|action|event))?$`)
@@ -118,12 +162,13 @@ func (r *Reader) checkIgnored(rows Rows) {
 		r.Notef("ignored columns: %s", Quoted(r.Unread()))
 	}
 	dates := func(c *ignored) bool { return c.holdsTimes() && !c.marksOtherRows(r.rows, Likes) }
-	if rows == Parts && slices.ContainsFunc(r.ignored, dates) {
+	added := rows == Parts
+	if added && slices.ContainsFunc(r.ignored, dates) {
 		rows = Totals
 	}
 	for _, c := range r.ignored {
 		switch marks := c.marksOtherRows(r.rows, rows); {
-		case marks && (rows != Totals || c.saysWhatIsCounted()):
+		case marks && (rows != Totals || c.saysWhatIsCounted() || c.sortsRows(added)):
 			r.Doubt(doubt.OtherRows, c.name, others, c.describe())
 		case marks:
 			r.Notef("Note: "+others+".", c.describe())
@@ -133,11 +178,31 @@ func (r *Reader) checkIgnored(rows Rows) {
 	}
 }
 
+// saysWhatIsCounted reports whether the column names what each total counts. One word such as "Down" does not show
+// that, since it may be a video's title.
 func (c *ignored) saysWhatIsCounted() bool {
-	return countedName.MatchString(normal(c.name)) || slices.ContainsFunc(c.values, func(v Cell) bool {
-		return otherValue.Match(v.Text) || otherAction.Match(v.Text) || likeAction.Match(v.Text) ||
-			strings.EqualFold(string(v.Text), "video")
-	})
+	words := 0
+	for _, v := range c.values {
+		if otherValue.Match(v.Text) || otherAction.Match(v.Text) || likeAction.Match(v.Text) ||
+			videoClass.Match(v.Text) || c.splits && bytes.EqualFold(v.Text, []byte("video")) {
+			words++
+		}
+	}
+	name := normal(c.name)
+	return countedName.MatchString(name) || words > 0 && (c.splits || kindName.MatchString(name)) ||
+		words > 1 && words == len(c.values)
+}
+
+// sortsRows reports whether the column divides a video's rows into kinds. A few numbers are codes, and many are a
+// measure, as are removals beyond 0 and 1. Other values may be a state that has changed, which matters only if the rows
+// are added up.
+func (c *ignored) sortsRows(added bool) bool {
+	text := func(v Cell) bool { return !unwrap(v).Numeric() && !missing(v.Text) }
+	if c.holdsTimes() || slices.ContainsFunc(c.values, text) {
+		return c.splits && added
+	}
+	measure := len(c.values) == keptValues || c.truths.other && removalName.MatchString(normal(c.name))
+	return c.splits && !measure
 }
 
 // marksOtherRows reports whether the column's values suggest that some of so many rows are no likes.
@@ -148,7 +213,8 @@ func (c *ignored) marksOtherRows(count int64, rows Rows) bool {
 		return true
 	}
 	gaps := c.filled < count
-	removes := removalName.MatchString(name) || gaps && eventName.MatchString(c.name) && !routineName.MatchString(name)
+	happened := c.event && c.filled-c.unset < count && (atName.MatchString(c.name) || c.holdsTimes())
+	removes := removalName.MatchString(name) || happened
 	unseen := len(c.values) == keptValues // there may be more values
 	varies := len(c.values) > 1
 	namesLikes := slices.ContainsFunc(c.values, func(v Cell) bool { return likeAction.Match(v.Text) })
@@ -190,5 +256,6 @@ func Quoted(texts []string) string {
 }
 
 func (c *ignored) holdsTimes() bool {
-	return c.values != nil && !slices.ContainsFunc(c.values, func(v Cell) bool { return !unwrap(v).IsTime() })
+	set := slices.DeleteFunc(slices.Clone(c.values), isFalse)
+	return len(set) > 0 && !slices.ContainsFunc(set, func(v Cell) bool { return !unwrap(v).IsTime() })
 }

@@ -113,6 +113,9 @@ type Reader struct {
 	ignored  []*ignored
 	byName   map[string]*ignored
 	timeFlag string // that of the optional column, if the file seems to lack it
+
+	firstRows map[string][]uint32 // by video, the hashes of the unread cells
+	newest    string              // the last video that was added to firstRows
 }
 
 // Open reads the beginning of a file, and finds the columns. The path "-" means stdin.
@@ -121,7 +124,7 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{next: 1, options: o, byName: make(map[string]*ignored)}
+	r := &Reader{next: 1, options: o, byName: map[string]*ignored{}, firstRows: map[string][]uint32{}}
 	if r.Manifest, err = checkManifest(path); err != nil {
 		return nil, err
 	}
@@ -257,6 +260,9 @@ func (r *Reader) hint() string {
 
 // readRow reads the first row of r.data into r.cells, and returns its size.
 func (r *Reader) readRow() (n int, isData bool, err error) {
+	for _, c := range r.ignored {
+		c.cell = Cell{} // this row may lack it
+	}
 	if r.members != nil {
 		return r.readObject()
 	}

@@ -101,6 +101,7 @@ func (c *checker) row(cells []table.Cell) (err error) {
 		c.mark(n.Doubt).sum += n.Value
 	}
 	c.added++
+	c.in.Follow(id.Text)
 	last := &c.ends[1]
 	last.line, last.video = line, append(last.video[:0], id.Text...)
 	if id.Marked {
@@ -236,8 +237,7 @@ func (c *checker) see(video []byte, total int64) {
 func (c *checker) checkRows() table.Rows {
 	if c.isLog {
 		c.in.DoubtUnread(doubt.UnreadTotals, totalNames, "If it has each row's likes, pass --total-column NAME")
-		c.in.DoubtUnread(doubt.UnreadViewers, table.ViewerNames, "If it says who gave the like, pass --pairs "+
-			"instead of --total-column none, or these viewers can like again")
+		c.in.DoubtViewers(table.Likes, "--total-column none")
 		return table.Likes
 	}
 	if c.sumRow == nil && c.in.Manifest == nil { // an export has no row of sums
@@ -246,6 +246,7 @@ func (c *checker) checkRows() table.Rows {
 	if merged := c.added - c.file.Videos; merged > 0 {
 		c.in.Notef("rows merged by --duplicates %s: %d", c.file.duplicates, merged)
 		if c.file.duplicates == "sum" {
+			c.in.DoubtViewers(table.Parts, "--duplicates sum")
 			return table.Parts
 		}
 	}
