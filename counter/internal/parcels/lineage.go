@@ -124,8 +124,7 @@ func Inherits(ctx context.Context, c *cluster.Cluster, digest [32]byte) (bool, e
 
 // ErrKnownLikes is the error for a file whose likes a fleet has.
 var ErrKnownLikes = doubt.KnownLikes.Errorf("this fleet has the file's likes already, so they would count twice: " +
-	"it has written the " +
-	"file, goes on from the fleet that has, or has got another file of that fleet")
+	"the file comes from this fleet, or from one whose likes it has got by a restore, an import or a failover")
 
 // CheckLineage returns [ErrKnownLikes] if the fleet has one of a file's names, unless it has them from this very file.
 func CheckLineage(ctx context.Context, c *cluster.Cluster, names []FleetName, digest [32]byte) error {
