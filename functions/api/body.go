@@ -59,7 +59,8 @@ func checkLikeBody(w http.ResponseWriter, r *http.Request) error {
 		})
 	}
 	if err != nil {
-		return respond.NewError(http.StatusBadRequest, err.Error()+`: this route takes no body, {} or {"count":1}`+likeHint)
+		return respond.NewError(http.StatusBadRequest,
+			err.Error()+`: this route takes no body, {} or {"count":1}`+likeHint)
 	}
 	return nil
 }

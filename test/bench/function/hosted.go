@@ -38,7 +38,8 @@ var tickets = auth.Tickets{Secret: rand.Text() + rand.Text()}
 
 // newTicket returns a ticket that the function has not seen yet.
 func newTicket(kind auth.Kind) string {
-	ticket, _ := tickets.Sign(kind, video, time.Now().Add(time.Hour+mathrand.N(1000*time.Hour))) // the secret is long enough
+	expiry := time.Now().Add(time.Hour + mathrand.N(1000*time.Hour))
+	ticket, _ := tickets.Sign(kind, video, expiry) // the secret is long enough
 	return ticket
 }
 

@@ -89,13 +89,16 @@ func (t *trial) measureTurn(ctx context.Context, rate int) (row, error) {
 	if err := t.drain(ctx); err != nil {
 		return row{}, err
 	}
-	if err := wait.Until(ctx, time.Second/4, longestStall, func() (bool, error) { return !t.history.lags(), nil }); err != nil {
+	caughtUp := func() (bool, error) { return !t.history.lags(), nil }
+	if err := wait.Until(ctx, time.Second/4, longestStall, caughtUp); err != nil {
 		return row{}, fmt.Errorf("wait for the history: %w", err)
 	}
 	last := t.readAt(ctx, time.Now())
 	r := t.between(first, last)
 	from := first.at.Add(turnPane) // the delays leave out the burst of the sweep
-	r.Rate, r.All, r.Gateway.All = rate, t.ledger.delay(from, last.at, anyVideo), t.audience.ledger.delay(from, last.at, anyVideo)
+	r.Rate = rate
+	r.All = t.ledger.delay(from, last.at, anyVideo)
+	r.Gateway.All = t.audience.ledger.delay(from, last.at, anyVideo)
 	fmt.Println(r)
 	return r, program.ForgetPeak(t.pid)
 }
