@@ -25,7 +25,7 @@ func TestStatusNamesStoresThatWereSetAside(t *testing.T) {
 		_, err := aside.Move(cfg.DataDir, store)
 		s.Must(err)
 
-		const warning = `has set stores aside in "`
+		const warning = `has quarantined stores in "`
 		_, rest, _ := strings.Cut(s.prints("status", warning), warning)
 		folder, _, _ := strings.Cut(rest, `"`)
 		if want := filepath.Join(cfg.DataDir, aside.Folder); folder != want {
