@@ -40,8 +40,11 @@ test_ci_runs_each_target_and_fails_with_any() {
 test_ci_prints_the_times_and_warns_of_a_slow_step() {
   ci_machine budget
   sed -i.old "s/test-web']=[0-9]*/test-web']=-1/" "$dir/.ci/run"
-  want "the end" "$(ci none)" \
-    '*all passed*make test-web*in the background: make*check-go*in all?warning: make test-web took * s, but its budget is -1 s'
+  local printed
+  printed=$(ci none)
+  # Steps are listed as they end, so one in the background can stand anywhere.
+  want "the end" "$printed" '*all passed*make test-web*in all?warning: make test-web took * s, but its budget is -1 s'
+  want "the background" "$printed" '*all passed*in the background: make*check-go*in all*'
 }
 
 test_the_check_of_a_release_goes_on_where_it_stopped() {
