@@ -1,4 +1,4 @@
-"""Likes the video $VIDEO in three ways with the clients of docs/reference/http.md#generate-a-client, and prints its counts."""
+"""Likes the video $VIDEO in three ways with the clients of docs/reference/http.md, and prints its counts."""
 
 # The clients exist only once they are generated.
 # mypy: disable-error-code="import-not-found"
