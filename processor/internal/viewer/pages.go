@@ -34,7 +34,8 @@ type excerpt struct {
 func (v *view) scan(q *pairs.Query, n, rows int) (e excerpt, finished bool, err error) {
 	e.after = q.After
 	cut := func() {
-		if slices.SortFunc(e.likes, newestFirst); len(e.likes) > n {
+		slices.SortFunc(e.likes, newestFirst)
+		if len(e.likes) > n {
 			e.likes, e.more = e.likes[:n], true
 		}
 	}
@@ -60,7 +61,8 @@ func (v *view) pageOf(e *excerpt, q *pairs.Query) (page []pairs.Liked, more, eno
 	rest := e.likes
 	if q.After != nil {
 		i, found := slices.BinarySearchFunc(rest, *q.After, newestFirst)
-		if rest = rest[i:]; found {
+		rest = rest[i:]
+		if found {
 			rest = rest[1:]
 		}
 	}

@@ -230,7 +230,8 @@ func (l *Ledger) owns(viewer string) bool {
 
 func (l *Ledger) apply(e *Entry, row int32) error {
 	if len(l.pos.Erasing) > 0 && row >= 0 && e.Op != pairs.Erase {
-		if l.eraseAhead(row, e.At); e.Op == pairs.Move {
+		l.eraseAhead(row, e.At)
+		if e.Op == pairs.Move {
 			l.eraseAhead(l.rows.pair(e.Viewer, e.To), e.At)
 		}
 	}
