@@ -14,8 +14,8 @@ import (
 const longestRest = 5 * time.Second
 
 // A Pacer spaces the large rounds of a command. A command waits only for the stage that takes a round, but a backlog in
-// the later stages would delay visitors' likes. So a round begins only when COUNT has sent the running counts of the
-// last one. With two rounds under way, a command is no faster, and visitors wait twice as long.
+// the later stages would delay visitors' likes. So a round begins only when COUNT has sent the running counts of all
+// sums that it had after the last one. Running further ahead is hardly faster, and delays visitors.
 type Pacer struct {
 	Cluster *Cluster
 
@@ -34,7 +34,7 @@ func (p *Pacer) Round(ctx context.Context, run func() error) error {
 	return ctx.Err()
 }
 
-// sent reports whether COUNT's running counts include all sums of the last round.
+// sent reports whether COUNT's running counts include all sums before the ends.
 func (p *Pacer) sent(ctx context.Context) (bool, error) {
 	offsets, err := offsetmeta.Fetch(ctx, p.Cluster.Admin, p.Cluster.CountGroup())
 	all := true
