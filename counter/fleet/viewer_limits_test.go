@@ -61,22 +61,31 @@ func TestErasureInStepsIsAwaitedAndOutlastsAResize(t *testing.T) {
 }
 
 func TestImportKeepsALikeFromBetweenTheStepsOfAnErasure(t *testing.T) {
-	inPairSite(t, func(s *pairSite) {
-		s.Cfg.Viewers.ErasureStep, s.Cfg.Viewers.ErasurePause = 1, 2*time.Second
-		defer s.start()()
-		s.click(pairs.Like, "cat", 1, 2)
-		s.click(pairs.Like, "dog", 1, 2)
-		s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner("u0", 2), Key: []byte("u0"), Value: []byte{byte(pairs.Erase)}})
-		s.forget("u0")
-		time.Sleep(time.Second)
-		like := pairs.Row{Viewer: "u0", Video: "owl", At: time.Now().UnixMilli()}
-		s.Must(s.topics().Drain(s.Context()))
-		file := func(see func(pairs.Row) error) error { return see(like) }
-		_, err := imports.Pairs(s.Context(), s.fleet.Cluster(), false, file, func(int64) {})
-		s.Must(err)
-		s.pairs[[2]string{like.Viewer, like.Video}] = true
-		s.check()
-	})
+	for _, finished := range []bool{true, false} {
+		inPairSite(t, func(s *pairSite) {
+			s.Cfg.Viewers.ErasureStep, s.Cfg.Viewers.ErasurePause = 1, 2*time.Second
+			defer s.start()()
+			for i := range 5 {
+				s.click(pairs.Like, fmt.Sprint("v", i), 1, 2)
+			}
+			s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner("u0", 2), Key: []byte("u0"), Value: []byte{byte(pairs.Erase)}})
+			s.forget("u0")
+			time.Sleep(time.Second)
+			like := pairs.Row{Viewer: "u0", Video: "owl", At: time.Now().UnixMilli()}
+			if finished {
+				s.Must(s.topics().Drain(s.Context()))
+			}
+			file := func(see func(pairs.Row) error) error {
+				time.Sleep(6 * time.Second) // a long file
+				return see(like)
+			}
+			_, err := imports.Pairs(s.Context(), s.fleet.Cluster(), false, file, func(int64) {})
+			s.Must(err)
+			s.pairs[[2]string{like.Viewer, like.Video}] = true
+			s.Must(s.topics().Drain(s.Context()))
+			s.check()
+		})
+	}
 }
 
 func TestStatusCountsDroppedLikes(t *testing.T) {

@@ -47,6 +47,10 @@ func Pairs(
 	if err != nil {
 		return 0, err
 	}
+	// A step of an erasure that came during the import would pass for a new erasure, which covers all of the file.
+	if err := t.Drain(ctx); err != nil {
+		return 0, err
+	}
 	before, err := t.State(ctx)
 	if err != nil {
 		return 0, err
