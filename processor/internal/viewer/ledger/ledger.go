@@ -326,23 +326,6 @@ func (l *Ledger) like(row int32, at int64, byServer bool) error {
 	return nil
 }
 
-func (l *Ledger) noteDropped(count *int64, at int64) {
-	*count++
-	l.pos.Dropped.Last = max(l.pos.Dropped.Last, at)
-}
-
-// hasRoom reports whether the viewer of a row can have another pair. Pairs that wait for the purge do not count.
-func (l *Ledger) hasRoom(row int32) (bool, error) {
-	if err := l.review(l.rows.links[row].tally); err != nil || int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs {
-		return true, err
-	}
-	err := l.purgeViewer(l.rows.rows[row].Viewer)
-	if err == nil {
-		err = l.keepTally(l.rows.links[row].tally) // the last pair may have taken it along
-	}
-	return int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs, err
-}
-
 func (l *Ledger) add(row int32, at int64) {
 	r := l.rows.change(row)
 	if e := l.pos.Erasing.Of(r.Viewer); e != nil {

@@ -85,6 +85,23 @@ func (t *table) recount(tally int32) (pairs.Row, error) {
 	return counted, err
 }
 
+func (l *Ledger) noteDropped(count *int64, at int64) {
+	*count++
+	l.pos.Dropped.Last = max(l.pos.Dropped.Last, at)
+}
+
+// hasRoom reports whether the viewer of a row can have another pair. Pairs that wait for the purge do not count.
+func (l *Ledger) hasRoom(row int32) (bool, error) {
+	if err := l.review(l.rows.links[row].tally); err != nil || int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs {
+		return true, err
+	}
+	err := l.purgeViewer(l.rows.rows[row].Viewer)
+	if err == nil {
+		err = l.keepTally(l.rows.links[row].tally) // the last pair may have taken it along
+	}
+	return int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs, err
+}
+
 // Reached returns the limit at which a viewer's tally stands, or nil. An hourly limit may have ended already.
 func (c Config) Reached(tally pairs.Row) *pairs.Limit {
 	switch {
