@@ -30,7 +30,7 @@ func TestBrokersDiskFull(t *testing.T) {
 	w.like(20)
 	began := time.Now()
 	free3 := brokers[2].fillDisk()
-	w.awaitHoldUp(began, "the brokers")
+	w.awaitHoldUp(began, "a broker does not answer", "broker 3")
 
 	free2()
 	free3()
